@@ -126,8 +126,9 @@ HospitalGatewayActor::behavior_type hospital_gateway(Self self, const Peer& peer
   const auto send = [link = peer.link](LinkMessageType type, const Frame& frame) {
     send_or_close(*link, net::Lane::data, type, frame);
   };
-  send(LinkMessageType::welcome, peer.parts.welcome);
+  // A hospital that has lost its account must learn that before it opens a new one.
   if (const auto witness = kept_witness(peer)) send(LinkMessageType::deliver, *witness);
+  send(LinkMessageType::welcome, peer.parts.welcome);
   const auto send_origin = [send, origin = peer.parts.origin,
                             sent = std::make_shared<std::shared_ptr<const Bytes>>()] {
     const auto document = origin ? origin->document() : nullptr;

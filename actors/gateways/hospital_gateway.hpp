@@ -50,7 +50,7 @@ class HospitalIngress final : public net::LinkEvents {
   struct Parts {
     caf::actor_system& system;  ///< outlives the ingress
     AggregatorActor aggregator;
-    Frame welcome;        ///< the first that a hospital hears
+    Frame welcome;        ///< the first that a hospital hears after its witness
     caf::actor observer;  ///< hears notes, and what hospitals report of their budgets
     /// Of all hospitals; null: none are kept.
     std::shared_ptr<federation::LedgerWitnesses> witnesses = nullptr;

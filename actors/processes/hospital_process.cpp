@@ -42,8 +42,7 @@ Result<Own> make_own(const HospitalProcessOptions& options) {
                  "[[server]] section"};
   }
   HIPPOCRYPT_CHECK(options.hints != nullptr || !options.config.encryption.uses_server());
-  HIPPOCRYPT_TRY(const bool begins_account,
-                 federation::begins_account(options.config, options.index));
+  HIPPOCRYPT_TRY_VOID(federation::begins_account(options.config, options.index));
   auto key = federation::secagg::IdentityKey::load(options.signing_key);
   if (!key && key.error().code == Errc::not_found) {
     return Error{Errc::not_found, options.signing_key.string() +
@@ -52,8 +51,7 @@ Result<Own> make_own(const HospitalProcessOptions& options) {
   }
   if (!key) return std::move(key).error();
   return Own{options, options.config.hospitals[options.index], std::move(authority),
-             std::make_shared<const federation::secagg::IdentityKey>(std::move(*key)),
-             begins_account};
+             std::make_shared<const federation::secagg::IdentityKey>(std::move(*key))};
 }
 
 /// Errors: malformed, those of federation::check_settings.
@@ -136,11 +134,13 @@ bool is_spent_after(const Heard& heard, bool before) {
   return part->status == to_string(federation::AbsenceCause::sat_out);
 }
 
-/// Errors: cancelled, unavailable (the run stopped), those of decoding a Welcome.
+/// Errors: cancelled, unavailable (the run stopped), those of ledger_status and of decoding a
+/// Welcome.
 Result<Welcome> wait_for_welcome(const Own& own, Participation& participation) {
   std::optional<Result<Welcome>> welcome;
   while (!welcome) {
     if (*own.options.stop) return Error{Errc::cancelled, "stopped before the run began"};
+    HIPPOCRYPT_TRY_VOID(participation.ledger_status());
     participation.receive([&](const Heard& heard) {
       if (const auto* event = std::get_if<Event>(&heard)) {
         own.options.on_event(*event);

@@ -12,16 +12,6 @@
 namespace hippocrypt::actors {
 namespace {
 
-Notice lost_account_warning(const std::string& hospital) {
-  return Notice::warning(
-      "account_lost",
-      "--first-use begins a new privacy account, but the aggregator remembers an "
-      "earlier account of " +
-          hospital +
-          "; if these patients were trained on before, the new account leaves that out of its "
-          "epsilon, so stop now and restore the ledger home");
-}
-
 /// Returns this hospital's report, if there is any and the aggregator takes it. Errors: those of
 /// ReceivedOrigin::decode and admit_dependencies.
 Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options,
@@ -39,13 +29,7 @@ Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options
 
 Participation::Participation(caf::actor_system& system, const Own& own)
     : system_{system}, own_{own}, self_{system}, observer_{caf::actor_cast<caf::actor>(self_)} {
-  const auto check = [&own, refusal = refusal_, is_expected = expects_witness_,
-                      observer = observer_](ByteView sealed) -> Status {
-    if (own.begins_account) {
-      const std::string& name = own.hospital.name;
-      if (!is_expected->exchange(true)) tell_note(observer, name, lost_account_warning(name));
-      return {};
-    }
+  const auto check = [&own, refusal = refusal_](ByteView sealed) {
     return refusal->keep(
         federation::check_ledger_witness(own.options.config, own.options.index, sealed));
   };
@@ -76,7 +60,6 @@ Status Participation::start_hospital(const RunResult& result, const SecurePart& 
       make_hospital_spec(std::make_shared<const federation::FederationConfig>(options.config),
                          options.index, result.run_folder, options, secure);
   spec->options.threads = machine_threads();
-  spec->options.lots = options.lots;
   spec->options.on_point = options.on_point;
   if (options.config.encryption.uses_server()) {
     ServerRoutes::Options routes;
@@ -117,7 +100,6 @@ void Participation::leave_witness() {
         Notice::info("ledger_witness", "the aggregator cannot be told where the ledger ends: " +
                                            to_string(sealed.error())));
   } else if (*sealed) {
-    *expects_witness_ = true;
     caf::anon_send(gateway_, witness_atom::value,
                    frame_of(federation::LedgerWitness{name, **sealed}));
   }

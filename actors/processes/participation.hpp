@@ -27,8 +27,6 @@ struct Own {
   const federation::HospitalConfig& hospital;
   net::TrustAnchor authority;
   std::shared_ptr<const federation::secagg::IdentityKey> identity;
-  /// Its privacy account begins now: what the aggregator has kept was another's.
-  bool begins_account = false;
 };
 
 /// Why the hospital's ledger or the run's origin forbids it to take part; told by the gateway's
@@ -88,8 +86,6 @@ class Participation {
   caf::actor observer_;
   std::shared_ptr<LedgerRefusal> refusal_ = std::make_shared<LedgerRefusal>();
   std::shared_ptr<std::atomic<bool>> is_shut_out_ = std::make_shared<std::atomic<bool>>(false);
-  /// Whether a witness was already reported or left, so that the next one is no surprise.
-  std::shared_ptr<std::atomic<bool>> expects_witness_ = std::make_shared<std::atomic<bool>>(false);
   AggregatorGatewayActor gateway_;
   std::unique_ptr<ServerConnections> servers_;
   HospitalClientActor hospital_;

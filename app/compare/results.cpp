@@ -14,7 +14,6 @@
 #include "app/records/runs/run_result.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/run_model.hpp"
-#include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/report/metrics_event.hpp"
 #include "privacy/ledger/guarantee.hpp"
@@ -63,10 +62,6 @@ void warn_of_settings(const Arm& arm, DistinctWarnings& warnings) {
   std::erase_if(all, [&arm](const Notice& one) {
     return std::ranges::count(arm.config.warnings, one.text, &Notice::text) > 0;
   });
-  for (const std::size_t i : arm.config.all_hospitals()) {
-    const std::string bypassed = federation::bypassed_account_warning(arm.config, i);
-    if (!bypassed.empty()) all.push_back(Notice::warning("account_bypassed", bypassed));
-  }
   for (const Notice& warning : all) warnings.hear(federation::metrics::event_of(warning));
 }
 

@@ -8,7 +8,7 @@
 #include "app/settings/shared_settings.hpp"
 #include "base/file.hpp"
 #include "federation/client/data/run_notes.hpp"
-#include "federation/client/state/account_check.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "task/notes/option_table.hpp"
 
 namespace hippocrypt::app {

@@ -18,6 +18,7 @@
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/data/value_check.hpp"
 #include "federation/client/state/account_check.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/model_sample.hpp"
@@ -110,25 +111,19 @@ Status check_resumed_notes(const IntendedRun& run, std::size_t index,
   return cannot_resume(*run.resumed, {Errc::mismatch, change->sentence + ", or start a new run"});
 }
 
-Status check_overlap(const IntendedRun& run, std::span<const std::size_t> hospitals,
-                     RunChannel& channel) {
+/// A run that resumes has passed this check, and may since have opened some of its accounts.
+Status check_overlap(const IntendedRun& run, std::span<const std::size_t> hospitals) {
+  if (run.resumed) return {};
   const auto accounts = federation::inspect_accounts(run.notes, hospitals);
   if (!accounts) return {};
   for (const federation::AccountCheck& account : *accounts) {
     if (!account.refusal.empty())
       return Error{Errc::mismatch, account.refusal, ErrorReason::notes_overlap};
-    if (account.same_ids) channel.note(*account.same_ids);
-    if (account.overlap.empty()) continue;
-    channel.note(Notice::warning(
-        "accounts_overlap", "--allow-overlap opens the account '" + account.hospital +
-                                "' although its notes overlap those of " +
-                                privacy::listed_accounts(account.overlapping) +
-                                "; later privacy statements of these accounts will warn of it"));
   }
   return {};
 }
 
-/// An account records overlaps when it opens, but sees none that only another reading shows.
+/// An account records overlaps when it opens, but only those that its own reading of notes shows.
 Status record_allowed_overlaps(const IntendedRun& run) {
   if (!run.config.privacy.allows_overlap) return {};
   const auto accounts = federation::inspect_accounts(run.notes, run.hospitals);
@@ -182,6 +177,7 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     if (!loaded) return unreadable_notes(run, loaded.error());
     const federation::HospitalNotes& own = **loaded;
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
+    HIPPOCRYPT_TRY_VOID(federation::check_has_no_account(run.config, own));
     if (!run.resumed) HIPPOCRYPT_TRY_VOID(federation::check_values_fit(run.config, own));
     readable.push_back(index);
     warn_of_moved_split(run, own, channel);
@@ -196,7 +192,7 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
       if (warned.insert(warning.text).second) channel.note(warning);
     }
   }
-  return check_overlap(run, readable, channel);
+  return check_overlap(run, readable);
 }
 
 Result<RunDependencies> check_dependencies(const IntendedRun& run, RunChannel& channel) {

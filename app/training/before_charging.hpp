@@ -30,9 +30,9 @@ struct IntendedRun {
 using HospitalForecasts = std::map<std::size_t, federation::BudgetForecast>;
 
 /// Reads each hospital's notes, and says who the patients of a real account are. Refuses a doubt
-/// about the patient, a resumed run whose notes are now read differently, and a new account whose
-/// notes overlap those of another, unless config.privacy.allows_overlap is set. Other notes or
-/// ledgers that cannot be read are left to the run, where they fail only their own hospital.
+/// about the patient, a resumed run whose notes are now read differently, an account's notes in a
+/// run that would not charge it, and what inspect_accounts refuses. Other notes or ledgers that
+/// cannot be read are left to the run, where they fail only their own hospital.
 /// Errors: invalid_config, mismatch; with is_training, those of RunNotes::of.
 Status check_notes(const IntendedRun& run, RunChannel& channel);
 

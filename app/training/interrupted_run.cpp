@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "app/records/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/shell_word.hpp"
+#include "federation/client/data/run_readings.hpp"
 #include "federation/client/state/step_allowance.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::app {
@@ -24,6 +27,23 @@ bool has_charged_for_same_notes(const IntendedRun& run, std::size_t hospital,
   return !change || change->has_withdrawals;
 }
 
+/// Returns the folders in `runs`, and those elsewhere that the hospitals' ledger home knows.
+std::set<std::filesystem::path> earlier_folders(const IntendedRun& run,
+                                                const std::filesystem::path& runs) {
+  std::set<std::filesystem::path> folders{std::from_range, folder_entries(runs)};
+  const auto home = federation::ledger_home(run.config.privacy.ledger_home);
+  for (const std::size_t hospital : home ? run.hospitals : std::vector<std::size_t>{}) {
+    const auto recorded = federation::recorded_runs(*home, run.config.hospitals[hospital].name);
+    if (!recorded) continue;
+    for (const federation::RecordedRun& one : *recorded) {
+      std::error_code ignored;
+      if (!std::filesystem::equivalent(one.folder.parent_path(), runs, ignored))
+        folders.insert(one.folder);
+    }
+  }
+  return folders;
+}
+
 }  // namespace
 
 Status check_not_interrupted(const IntendedRun& run, const std::optional<WrittenSettings>& written,
@@ -31,21 +51,22 @@ Status check_not_interrupted(const IntendedRun& run, const std::optional<Written
   if (run.resumed || run.is_joining || !written ||
       run.config.privacy.ledger != federation::LedgerPlace::dataset)
     return {};
-  for (const std::filesystem::path& folder : folder_entries(runs)) {
-    if (!run_name_of(folder).starts_with(run.config.run.name)) continue;
+  for (const std::filesystem::path& folder : earlier_folders(run, runs)) {
     const auto record = federation::load_run_record(folder);
     if (!record || !record->adapter.empty() || federation::is_claimed(folder)) continue;
-    if (is_there(folder / "checkpoints") != run.is_training) continue;
     const auto began = WrittenSettings::load(folder);
     const auto has_charged = [&](auto one) { return has_charged_for_same_notes(run, one, folder); };
     if (!began || !*began || written->changes_since(**began) ||
         !std::ranges::any_of(run.hospitals, has_charged))
       continue;
+    const bool was_training = is_there(folder / "checkpoints");
     return Error{Errc::mismatch,
                  fmt::format("this run has stopped before, and starting again would spend its "
                              "budget twice, so nothing is charged; continue it with {0}--resume "
                              "{1}`, or first end it with `hippocrypt finish {1}`",
-                             run.is_training ? "the same command and `" : "`hippocrypt simulate ",
+                             !was_training     ? "`hippocrypt simulate "
+                             : run.is_training ? "the same command and `"
+                                               : "`hippocrypt train CONFIG ",
                              shell_word(folder.string()))};
   }
   return {};

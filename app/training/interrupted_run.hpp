@@ -6,8 +6,9 @@
 
 namespace hippocrypt::app {
 
-/// Refuses a new run if a stopped one in `runs` has the same name, settings and notes, and has
-/// charged a privacy account. Errors: mismatch.
+/// Refuses a new run if a stopped one of any name has the same settings and notes, and has charged
+/// a privacy account. It may be in `runs`, or wherever the ledger home has recorded it. Errors:
+/// mismatch.
 Status check_not_interrupted(const IntendedRun& run, const std::optional<WrittenSettings>& written,
                              const std::filesystem::path& runs);
 

@@ -5,13 +5,11 @@
 #include <algorithm>
 
 #include "app/records/runs/trained_notes.hpp"
-#include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/tag_store.hpp"
-#include "task/notes/origin_marks.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -59,7 +57,6 @@ std::set<std::string> runs_on_same_notes(const std::set<std::string>& runs,
 
 Status check_declared_public(const IntendedRun& run, const Ancestors& ancestors,
                              const federation::HospitalNotes& own) {
-  HIPPOCRYPT_TRY_VOID(check_has_no_account(run.config, own));
   const auto earlier = runs_on_same_notes(ancestors.charged_runs, ancestors, own);
   if (earlier.empty()) return {};
   return Error{Errc::mismatch,
@@ -74,21 +71,6 @@ Status store_public_tags(const IntendedRun& run, const std::string& name) {
   const auto store = privacy::TagStore::of_public_runs(home);
   HIPPOCRYPT_TRY(const FileLock lock, store.lock());
   return store.add(name, own->participants.identity.tags);
-}
-
-/// A run with its own ledger does not count what the account that the notes name has spent.
-Status record_marked_accounts(const IntendedRun& run, const std::filesystem::path& run_folder) {
-  if (run.config.privacy.ledger != federation::LedgerPlace::run || !is_private(run.config.privacy))
-    return {};
-  for (const std::size_t hospital : run.hospitals) {
-    const auto own = run.notes.of(hospital);
-    if (!own || !notes::has_account_mark((*own)->file.report.origins) ||
-        federation::bypassed_account(run.config, hospital))
-      continue;
-    HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(run_folder, run.config.hospitals[hospital].name,
-                                                 {.accounts = {"marked-account"}}));
-  }
-  return {};
 }
 
 }  // namespace
@@ -143,7 +125,6 @@ Status PublicNotes::record(const IntendedRun& run, const std::filesystem::path& 
                            RunChannel& channel) const {
   for (const auto& [hospital, starts] : public_starts_)
     HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(run_folder, hospital, {{}, starts}));
-  HIPPOCRYPT_TRY_VOID(record_marked_accounts(run, run_folder));
   if (!run.config.privacy.is_public) return {};
   const Status stored = store_public_tags(run, run_name_of(run_folder));
   if (stored) return {};

@@ -19,9 +19,9 @@ struct Ancestors {
 
 class PublicNotes {
  public:
-  /// Refuses public notes that an account or an earlier run of the model knows, and a new run whose
+  /// Refuses public notes that an earlier run of the model has protected, and a new run whose
   /// start or base model has learned its notes as public. That is only a warning if the run charges
-  /// no account. Errors: mismatch, those of TagStore::sharing and check_has_no_account.
+  /// no account. Errors: mismatch, those of TagStore::sharing.
   Status check(const IntendedRun& run, const privacy::ModelHistory& inherited, RunChannel& channel);
 
   /// Records what check() has warned of, for the run's statement. A public run leaves the tags of

@@ -27,6 +27,7 @@
 #include "app/training/internal_run.hpp"
 #include "app/training/interrupted_run.hpp"
 #include "app/training/judge_run.hpp"
+#include "app/training/lost_account.hpp"
 #include "app/training/public_notes.hpp"
 #include "app/training/recorded_columns.hpp"
 #include "app/training/refusal_cause.hpp"
@@ -108,8 +109,7 @@ class RunStarter {
       HIPPOCRYPT_TRY_VOID(check_training_evaluation(request_.config, resumed_, channel_));
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
     const auto runs = request_.site ? request_.site->hospital.folder : options_.runs;
-    const std::vector<Notice> raised_limits = take_account_limits(
-        request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
+    take_account_limits(request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
     HIPPOCRYPT_TRY_VOID(channel_.prepare_monitor(config()));
     if (!resumed_) recognise_unrecorded_runs(config(), hospitals_, runs);
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
@@ -121,10 +121,11 @@ class RunStarter {
     if (!options_.allow_infinite_account)
       HIPPOCRYPT_TRY_VOID(check_accounts_stay_finite(intended()));
     HIPPOCRYPT_TRY(dependencies_, check_dependencies(intended(), channel_));
-    HIPPOCRYPT_TRY_VOID(
-        public_notes_.check(intended(), inherited_history(dependencies_.all), channel_));
+    const privacy::ModelHistory inherited = inherited_history(dependencies_.all);
+    HIPPOCRYPT_TRY_VOID(public_notes_.check(intended(), inherited, channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
-    if (!resumed_) tell_changes(raised_limits);
+    HIPPOCRYPT_TRY_VOID(check_no_lost_account(intended(), runs, inherited));
+    if (!resumed_) tell_changes();
     HIPPOCRYPT_TRY(CountDetails count, check_count_details(config()));
     resources_.scorer = unit_scorer(std::move(count.coder));
     IntendedRun announced = intended();
@@ -151,9 +152,8 @@ class RunStarter {
             first_adapter_};
   }
 
-  /// Says in what a new run differs from the last one and from its start.
-  void tell_changes(const std::vector<Notice>& raised_limits) {
-    for (const Notice& notice : raised_limits) channel_.note(notice);
+  /// Says in what a new run differs from its start.
+  void tell_changes() {
     if (!request_.written || request_.site || config().adapter.start.empty()) return;
     const auto file = request_.written->document();
     if (!file) return;

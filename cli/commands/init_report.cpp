@@ -49,12 +49,8 @@ void warn_of_hopeless_run(const federation::FederationConfig& config) {
     print_notice(Notice::warning("run_refused", "a run will be refused: " + fits.error().detail));
 }
 
-/// Says which accounts are new, and warns if a run would be refused or would bypass an account.
+/// Says which accounts are new, and warns if a run would be refused.
 void report_accounts(const federation::FederationConfig& config) {
-  for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
-    const std::string bypassed = federation::bypassed_account_warning(config, i);
-    if (!bypassed.empty()) print_notice(Notice::warning("account_bypassed", bypassed));
-  }
   const auto accounts = federation::check_accounts(config);
   if (!accounts) {
     print_notice(
@@ -66,7 +62,6 @@ void report_accounts(const federation::FederationConfig& config) {
   for (const federation::AccountCheck& account : *accounts) {
     print_notices(account.of_patients);
     if (!account.is_new) continue;
-    if (account.same_ids) print_notice(*account.same_ids);
     std::cerr << account.hospital << ": this account is new";
     if (!account.others.empty()) {
       std::cerr << "; the other accounts are " << word_list(account.others, "and");

@@ -3,7 +3,7 @@
 #include "app/inference/session/model_origin.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
-#include "federation/client/state/account_check.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::cli {

@@ -17,7 +17,6 @@
 #include "cli/python/python_strategies.hpp"
 #include "cli/support/output.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
-#include "federation/client/state/account_check.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/wording.hpp"
 
@@ -113,8 +112,8 @@ Status run_simulate(const SimulateFlags& flags) {
     if (alone) document["compared"] = compare::alone_json(*alone);
     print_result(document);
   } else if (!flags.run.verbose) {
-    const bool is_practice =
-        terminal.config().task.is_declared() && federation::are_practice_notes(terminal.config());
+    const bool is_practice = terminal.config().task.is_declared() &&
+                             terminal.config().privacy.ledger == federation::LedgerPlace::run;
     if (alone) std::cout << compare::alone_text(*alone) << '\n';
     std::cout << brief_summary(result, {}, is_practice);
   } else {

@@ -14,14 +14,6 @@
 
 namespace hippocrypt::cli {
 
-Status refuse_bypassed_accounts(const federation::FederationConfig& config) {
-  for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
-    const std::string warning = federation::bypassed_account_warning(config, i);
-    if (!warning.empty()) return Error{Errc::invalid_config, warning};
-  }
-  return {};
-}
-
 Result<Json> account_notices(federation::FederationConfig loaded) {
   federation::RunNotes notes{std::move(loaded)};
   const federation::FederationConfig& config = notes.config();
@@ -38,7 +30,6 @@ Result<Json> account_notices(federation::FederationConfig loaded) {
     }
     std::ranges::copy(account.of_patients, std::back_inserter(warnings));
     HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(notes, i));
-    if (account.same_ids) warnings.push_back(*account.same_ids);
     std::ranges::move(raise_notices(account.hospital, forecast), std::back_inserter(warnings));
     hospitals.push_back(
         {{"name", account.hospital},

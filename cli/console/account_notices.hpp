@@ -6,9 +6,6 @@
 
 namespace hippocrypt::cli {
 
-/// Errors: invalid_config (`ledger = "run"` on notes that carry an account's mark).
-Status refuse_bypassed_accounts(const federation::FederationConfig& config);
-
 /// Returns {overlap, warnings[], hospitals[{name, is_new, others[], before, after, budget, left,
 /// covers_run, sentence}]}. `overlap` is the refusal that only allow_overlap lifts, or
 /// null, and `changed_ids` says whether it is about changed IDs. A run that charges no account has

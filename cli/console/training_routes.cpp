@@ -15,6 +15,7 @@
 #include "cli/console/uploads.hpp"
 #include "cli/support/app_names.hpp"
 #include "federation/client/state/account_check.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::cli {
@@ -36,7 +37,8 @@ Result<federation::FederationConfig> runnable_config(const std::string& file, co
                                                      const AllowedPaths& paths) {
   HIPPOCRYPT_TRY(auto config, paths.load(file));
   config.privacy.allows_overlap = is_set(body, "allow_overlap");
-  HIPPOCRYPT_TRY_VOID(refuse_bypassed_accounts(config));
+  for (const std::size_t hospital : config.all_hospitals())
+    HIPPOCRYPT_TRY_VOID(federation::check_has_no_mark(config, hospital));
   return config;
 }
 

@@ -57,7 +57,7 @@ AccountStanding standing_in(const std::filesystem::path& home, const std::string
       standing.untagged.push_back(name);
     }
   }
-  if (!named.empty()) standing.overlapping.emplace_back("an account in another ledger home");
+  if (!named.empty()) standing.overlapping.emplace_back(account_of_other_home);
   return standing;
 }
 

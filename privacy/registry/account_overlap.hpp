@@ -16,6 +16,9 @@
 
 namespace hippocrypt::privacy {
 
+/// Stands in a list of overlapping accounts for one that this ledger home does not hold.
+inline constexpr const char* account_of_other_home = "an account in another ledger home";
+
 /// What the notes of a run are recognised by; nothing in it is keyed yet.
 struct NotesIdentity {
   NoteTags tags;
@@ -33,7 +36,7 @@ struct AccountStanding {
   std::vector<std::string> others;              ///< all other accounts of the home
   std::vector<std::string> overlapping;         ///< those that have some of these notes
   std::vector<std::string> untagged;            ///< those of which only an exact copy is recognised
-  std::vector<std::string> with_same_ids = {};  ///< those that have most IDs of a new account
+  std::vector<std::string> with_same_ids = {};  ///< those that have many IDs of a new account
 };
 
 /// Includes the accounts that another process is just beginning, which have tags but no ledger.

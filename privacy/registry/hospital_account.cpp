@@ -59,8 +59,29 @@ Status check_marker(const std::optional<NotesMarker>& marker, const std::string&
   return {};
 }
 
-NotesIdentity keyed_identity(const NotesIdentity& identity, const HomeKey& key) {
-  return {identity.tags.keyed(key.for_note_tags()), identity.fingerprints, {}, identity.accounts};
+/// Returns the digests of the accounts that the notes or the markers of held-out files name.
+std::vector<std::string> marked_accounts(const AccountPlace& place) {
+  std::vector<std::string> digests = place.identity.accounts;
+  for (const std::filesystem::path& file : place.heldout_files) {
+    const auto marker = NotesMarker::read(file);
+    if (marker && *marker) digests.push_back((*marker)->digest());
+  }
+  return digests;
+}
+
+NotesIdentity keyed_identity(const AccountPlace& place, const HomeKey& key) {
+  const NotesIdentity& given = place.identity;
+  return {given.tags.keyed(key.for_note_tags()), given.fingerprints, {}, marked_accounts(place)};
+}
+
+Status check_local_home(const std::filesystem::path& home) {
+  const std::string network = network_file_system(home);
+  if (network.empty()) return {};
+  return Error{Errc::unsupported,
+               fmt::format("{} is on a network file system ({}), where two machines could charge a "
+                           "privacy ledger at once and neither see the other's rows; move it to a "
+                           "local disk, and set HIPPOCRYPT_HOME or privacy.ledger_home to that",
+                           home.string(), network)};
 }
 
 /// Says only what the home knows: other homes, and other exports of the same patients, may exist.
@@ -76,21 +97,22 @@ std::string new_account_text(const AccountStanding& standing, const std::filesys
              listed_accounts(standing.untagged));
 }
 
-/// Returns the other accounts that have more than half of the patients' IDs.
+/// Returns the other accounts with which the patients share a fifth of the smaller set of IDs.
 std::vector<std::string> accounts_with_same_ids(const AccountPlace& place, const HomeKey& key,
                                                 const std::vector<std::string>& others) {
   constexpr std::size_t fewest_patients = 10;  // Fewer short IDs are often equal by chance.
+  PatientTags ids;
+  for (const CohortPatients& own : place.identity.patients.cohorts) ids.append_range(own.patients);
+  settle_tags(ids);
   std::vector<std::string> names;
   for (const std::string& other : others) {
     const auto members = CohortMembers::read(place.home, other, key);
     if (!members) continue;
-    std::size_t all = 0, known = 0;
-    for (const CohortPatients& own : place.identity.patients.cohorts) {
-      all += own.patients.size();
-      for (const auto& standing : members->standings(own.patients))
-        known += standing.cohort != nullptr ? 1 : 0;
-    }
-    if (known >= fewest_patients && 2 * known > all) names.push_back(other);
+    std::size_t known = 0;
+    for (const auto& standing : members->standings(ids))
+      known += standing.cohort != nullptr ? 1 : 0;
+    if (known >= fewest_patients && 5 * known >= std::min(ids.size(), members->size()))
+      names.push_back(other);
   }
   return names;
 }
@@ -124,8 +146,16 @@ Status HospitalAccount::leave_marker() {
                   unmarked_, place_.home.string())};
 }
 
+void HospitalAccount::mark_heldout_files() const {
+  for (const std::filesystem::path& file : place_.heldout_files) {
+    // Where that fails, the ledger home still knows these notes by their texts.
+    if (!is_there(NotesMarker::file_of(file)))
+      static_cast<void>(NotesMarker{file_.id, place_.hospital}.write(file));
+  }
+}
+
 Status HospitalAccount::enrol(bool is_marked) {
-  NotesIdentity keyed = keyed_identity(place_.identity, file_.key);
+  NotesIdentity keyed = keyed_identity(place_, file_.key);
   if (place_.identity.split) keyed.split = place_.identity.split->keyed(file_.key.for_note_tags());
   HIPPOCRYPT_TRY(const auto public_runs,
                  TagStore::of_public_runs(place_.home).sharing(place_.identity.tags));
@@ -142,6 +172,7 @@ Status HospitalAccount::enrol(bool is_marked) {
       return overlap_refusal(place_.hospital, standing_.overlapping);
     }
     if (!is_marked) HIPPOCRYPT_TRY_VOID(leave_marker());
+    mark_heldout_files();
     HIPPOCRYPT_TRY_VOID(enrol_patients(patients, rows));
     HIPPOCRYPT_TRY_VOID(
         record_overlaps(place_.home, place_.hospital, {standing_.overlapping, public_runs}));
@@ -155,15 +186,13 @@ Status HospitalAccount::enrol(bool is_marked) {
 }
 
 Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
+  const NotesIdentity marks{.tags = {}, .fingerprints = {}, .accounts = marked_accounts(place)};
   if (!is_there(place.home / "registry.sqlite"))
-    return standing_in(place.home, place.hospital,
-                       {.tags = {}, .fingerprints = {}, .accounts = place.identity.accounts});
+    return standing_in(place.home, place.hospital, marks);
   HIPPOCRYPT_TRY(const auto file, RegistryFile::open(place.home));
   const bool is_alone = std::ranges::all_of(
       all_accounts(place.home), [&place](const auto& name) { return name == place.hospital; });
-  const NotesIdentity keyed =
-      is_alone ? NotesIdentity{.tags = {}, .fingerprints = {}, .accounts = place.identity.accounts}
-               : keyed_identity(place.identity, file.key);
+  const NotesIdentity keyed = is_alone ? marks : keyed_identity(place, file.key);
   AccountStanding standing = standing_in(place.home, place.hospital, keyed, file.id);
   if (standing.is_new)
     standing.with_same_ids = accounts_with_same_ids(place, file.key, standing.others);
@@ -208,13 +237,7 @@ std::filesystem::path HospitalAccount::ledger_file(const std::filesystem::path& 
 }
 
 Status HospitalAccount::check_home(const std::filesystem::path& home) {
-  const std::string network = is_there(home / "registry.sqlite") ? "" : network_file_system(home);
-  if (network.empty()) return {};
-  return Error{Errc::unsupported,
-               fmt::format("{} is on a network file system ({}), where two machines could charge a "
-                           "privacy ledger at once and neither see the other's rows; set "
-                           "HIPPOCRYPT_HOME or privacy.ledger_home to a folder on a local disk",
-                           home.string(), network)};
+  return is_there(home / "registry.sqlite") ? Status{} : check_local_home(home);
 }
 
 bool HospitalAccount::is_known(const AccountPlace& place) {
@@ -225,7 +248,7 @@ bool HospitalAccount::is_known(const AccountPlace& place) {
 
 Result<std::shared_ptr<HospitalAccount>> HospitalAccount::open(AccountPlace place) {
   HIPPOCRYPT_TRY(const auto marker, NotesMarker::read(place.notes));
-  HIPPOCRYPT_TRY_VOID(check_home(place.home));
+  HIPPOCRYPT_TRY_VOID(check_local_home(place.home));
   HIPPOCRYPT_TRY(auto file, RegistryFile::open(place.home));
   HIPPOCRYPT_TRY_VOID(check_marker(marker, file.id, place));
   HospitalAccount account{std::move(file), std::move(place)};

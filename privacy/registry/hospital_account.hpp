@@ -33,10 +33,11 @@ struct AccountPlace {
   /// The user has named the home, so it will be there next time.
   bool is_home_chosen = false;
   std::filesystem::path head = {};  ///< kept up to date for later runs; empty: none is
-  std::vector<std::filesystem::path> other_heads = {};  ///< that earlier runs have kept
-  NotesIdentity identity = {};                          ///< of the notes
-  bool allows_overlap = false;                          ///< a new account may overlap others
-  std::vector<std::string> cohorts = {first_cohort};    ///< that the run charges
+  std::vector<std::filesystem::path> other_heads = {};    ///< that earlier runs have kept
+  NotesIdentity identity = {};                            ///< of the notes
+  bool allows_overlap = false;                            ///< a new account may overlap others
+  std::vector<std::string> cohorts = {first_cohort};      ///< that the run charges
+  std::vector<std::filesystem::path> heldout_files = {};  ///< that get a marker too
 };
 
 class HospitalAccount {
@@ -59,8 +60,8 @@ class HospitalAccount {
   static bool would_move_split(const AccountPlace& place, const SplitTags& split);
   /// Whether anything is known of an account: in the home, or beside the notes.
   static bool is_known(const AccountPlace& place);
-  /// Whether a home may begin there; one that is there already goes on, with a warning in
-  /// warnings(). Errors: unsupported (a network file system).
+  /// Whether a home may begin there. One that is there already can be read and can record
+  /// withdrawals, but open() refuses it. Errors: unsupported (a network file system).
   static Status check_home(const std::filesystem::path& home);
   /// Returns a warning unless the home is on a file system that is known to be local.
   static std::optional<Notice> home_warning(const std::filesystem::path& home);
@@ -95,6 +96,7 @@ class HospitalAccount {
   std::filesystem::path own_ledger() const { return ledger_file(place_.home, place_.hospital); }
   /// Without the marker another home would not know that these notes have an account.
   Status leave_marker();
+  void mark_heldout_files() const;
   /// Refuses or records an overlap, marks the notes and remembers them. Other processes wait
   /// meanwhile, so that two of them cannot both begin an account for the same notes.
   Status enrol(bool is_marked);

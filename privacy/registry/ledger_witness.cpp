@@ -53,8 +53,10 @@ Result<LedgerHead> unseal(const RegistryFile& file, const std::string& hospital,
       fmt::format(
           "the aggregator keeps a mark of the privacy account of {} that was made in another "
           "ledger home than this one, so it is not known here what was spent there; set "
-          "HIPPOCRYPT_HOME or privacy.ledger_home to that home, or restore it from a backup",
-          hospital)};
+          "HIPPOCRYPT_HOME or privacy.ledger_home to that home, restore it from a backup, or have "
+          "the overlap recorded with --allow-overlap",
+          hospital),
+      ErrorReason::notes_overlap};
   if (witness.size() != witness_bytes) return foreign;
   const SecretBytes key = file.key.derive(witness_key_use);
   const Aead aead{witness_cipher, key.reveal(), witness.first(nonce_bytes), as_bytes(hospital)};

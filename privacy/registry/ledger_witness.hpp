@@ -21,8 +21,8 @@ using LedgerWitness = std::array<std::uint8_t, witness_bytes>;
 Result<LedgerWitness> make_witness(const std::filesystem::path& home, const std::string& hospital);
 
 /// Whether the ledger goes on from what it was when `witness` was made. Errors: tampered (it is
-/// older, or the witness was made in another home), those of RegistryFile::open and
-/// Ledger::open_to_read.
+/// older, or the witness was made in another home, which has the reason notes_overlap), those of
+/// RegistryFile::open and Ledger::open_to_read.
 Status check_witness(const std::filesystem::path& home, const std::string& hospital,
                      ByteView witness);
 

@@ -18,8 +18,8 @@
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/aggregator/run_journal.hpp"
 #include "federation/aggregator/run_store.hpp"
-#include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/round_vector.hpp"
 #include "federation/common/run_settings.hpp"
@@ -142,7 +142,7 @@ void state_bypassed_accounts(const std::filesystem::path& folder, federation::St
   for (std::size_t i = 0; config && i < config->hospitals.size(); ++i) {
     for (federation::StatedHospital& hospital : run.hospitals) {
       if (hospital.name != config->hospitals[i].name) continue;
-      hospital.bypassed_account = federation::bypassed_account(*config, i).has_value();
+      hospital.bypassed_account = !federation::check_has_no_mark(*config, i);
     }
   }
 }

@@ -12,7 +12,7 @@
 #include <sstream>
 
 #include "base/text.hpp"
-#include "federation/client/state/account_check.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "task/notes/case_lines.hpp"

@@ -118,10 +118,8 @@ privacy::NoteTags tags_of_split(std::span<const TaggedText> all, notes::Split sp
   return tags;
 }
 
-privacy::NoteTags charged_tags_of(const FederationConfig& config, std::span<const TaggedText> all) {
-  privacy::NoteTags tags = tags_of_split(all, notes::Split::train);
-  if (!config.evaluation.is_enabled() || config.privacy.is_public) return tags;
-  return tags.joined(tags_of_split(all, notes::Split::heldout));
+privacy::NoteTags tags_of_both_splits(std::span<const TaggedText> all) {
+  return tags_of_split(all, notes::Split::train).joined(tags_of_split(all, notes::Split::heldout));
 }
 
 /// Returns patient_tags for each side of the split, without the tags that both sides have.
@@ -171,8 +169,8 @@ privacy::NoteTags tags_of(std::span<const notes::Note> notes, notes::Split split
   return tags_of_split(tagged_notes(notes), split);
 }
 
-privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const notes::Note> notes) {
-  return charged_tags_of(config, tagged_notes(notes));
+privacy::NoteTags tags_of_all(std::span<const notes::Note> notes) {
+  return tags_of_both_splits(tagged_notes(notes));
 }
 
 privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::NoteFile& file,
@@ -180,7 +178,7 @@ privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::
                                    std::span<const NoteDigest> digests) {
   const std::vector<TaggedText> all =
       digests.empty() ? tagged_notes(file.notes) : tagged_notes(file.notes, digests);
-  privacy::NotesIdentity identity{charged_tags_of(config, all), {}};
+  privacy::NotesIdentity identity{tags_of_both_splits(all), {}};
   if (config.privacy.ledger == LedgerPlace::dataset && !file.report.has_split)
     identity.split = split_tags(all, file, options);
   return identity;

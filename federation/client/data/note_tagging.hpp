@@ -17,14 +17,14 @@ namespace hippocrypt::federation {
 privacy::NoteTags tags_of(std::span<const notes::Note> notes,
                           notes::Split split = notes::Split::train);
 
-/// Returns the tags of the notes that a run charges for, which include those that it scores.
-privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const notes::Note> notes);
+/// Returns the tags of the training notes and the held-out ones.
+privacy::NoteTags tags_of_all(std::span<const notes::Note> notes);
 
 /// Returns tags that outlast a change of either IDs or texts: one for each ID, however it is
 /// spelled, and one for each text that only one patient has. IDs match only within one `id_scope`.
 privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_view id_scope);
 
-/// Returns the charged tags, and for an account also the patients' tags on each
+/// Returns the tags of all notes, and for an account also the patients' tags on each
 /// side of a split that was drawn by their IDs. `digests` are those of the notes, or none.
 privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::NoteFile& file,
                                    const notes::ReadOptions& options,

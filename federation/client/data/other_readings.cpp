@@ -56,8 +56,7 @@ std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& confi
     if (!chosen.empty() && file->report.has_patients)
       std::erase_if(file->notes,
                     [&](const auto& note) { return !chosen.contains(note.patient_id); });
-    readings.push_back(
-        {charged_tags(config, file->notes), {notes::dataset_fingerprint(file->notes)}});
+    readings.push_back({tags_of_all(file->notes), {notes::dataset_fingerprint(file->notes)}});
   }
   return readings;
 }

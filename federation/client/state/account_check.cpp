@@ -4,17 +4,17 @@
 
 #include <algorithm>
 
-#include "federation/client/data/note_tagging.hpp"
+#include "base/plain_name.hpp"
 #include "federation/client/data/other_readings.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "federation/client/state/own_account.hpp"
-#include "federation/common/ledger_place.hpp"
-#include "privacy/registry/account_list.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 struct InspectedAccount {
   std::string hospital;
+  std::filesystem::path home;
   std::vector<privacy::NoteTags> tags;  // for each reading
   privacy::AccountStanding standing;
   std::string patients;
@@ -28,10 +28,13 @@ Result<InspectedAccount> inspect_account(const FederationConfig& config,
   HIPPOCRYPT_TRY_VOID(privacy::HospitalAccount::preview(place));
   place.identity = read.participants.identity;
   HIPPOCRYPT_TRY(auto standing, privacy::HospitalAccount::standing(place));
-  InspectedAccount account{
-      place.hospital,          {},
-      std::move(standing),     notes::describe_patients(read.file.report),
-      read.participants.check, read.participants.identity.patients.are_ids_in_doubt};
+  InspectedAccount account{place.hospital,
+                           place.home,
+                           {},
+                           std::move(standing),
+                           notes::describe_patients(read.file.report),
+                           read.participants.check,
+                           read.participants.identity.patients.are_ids_in_doubt};
   account.tags.push_back(std::move(place.identity.tags));
   const bool has_others = !account.standing.others.empty() || config.hospitals.size() > 1;
   if (!account.standing.is_new || !has_others) return account;
@@ -58,13 +61,58 @@ std::vector<std::string> overlapping_accounts(const InspectedAccount& own,
   return names;
 }
 
-Notice same_ids_warning(const InspectedAccount& own) {
-  return Notice::warning(
-      "same_patient_ids",
-      fmt::format("most patient IDs of the new account '{}' are also those of {}; if these are the "
-                  "same patients, their epsilons add up unseen, so use the existing account, and "
-                  "name a cohort for its new patients",
-                  own.hospital, privacy::listed_accounts(own.standing.with_same_ids)));
+/// Releases up to 0.6.0 called an account by the ASCII part of its hospital's name.
+bool may_be_account_of(const std::string& hospital, const std::string& account) {
+  return are_alike(hospital, account) || are_alike(plain_name_of(hospital), account);
+}
+
+std::vector<std::string> accounts_of_similar_name(const InspectedAccount& own,
+                                                  const std::vector<InspectedAccount>& all) {
+  std::vector<std::string> names = own.standing.others;
+  std::erase_if(names, [&own](const auto& one) { return !may_be_account_of(own.hospital, one); });
+  for (const InspectedAccount& other : all) {
+    if (&other != &own && other.standing.is_new && are_alike(own.hospital, other.hospital))
+      names.push_back(other.hospital);
+  }
+  return names;
+}
+
+/// Lists the accounts that may have some of a hospital's patients, with the refusal for that.
+struct Evidence {
+  std::vector<std::string> accounts = {};
+  std::string refusal = {};
+};
+
+Evidence evidence_against_new(const InspectedAccount& own,
+                              const std::vector<InspectedAccount>& all) {
+  if (const auto names = overlapping_accounts(own, all); !names.empty())
+    return {names, privacy::overlap_refusal(own.hospital, names).detail};
+  const bool has_same_ids = !own.standing.with_same_ids.empty();
+  const auto names = has_same_ids ? own.standing.with_same_ids : accounts_of_similar_name(own, all);
+  if (names.empty()) return {};
+  return {names,
+          fmt::format("the account '{}' would be new, but {} {}, so the same patients could get a "
+                      "second budget; use the name of the existing account, give another hospital "
+                      "{}, or have the overlap recorded in both accounts with --allow-overlap",
+                      own.hospital,
+                      has_same_ids ? "many of its patient IDs are those of"
+                                   : "its name may be another spelling of",
+                      privacy::listed_accounts(names),
+                      has_same_ids ? "IDs with a prefix of its own" : "a clearly different name")};
+}
+
+Evidence evidence_against_existing(const InspectedAccount& own,
+                                   const std::vector<InspectedAccount>& all) {
+  std::vector<std::string> names = overlapping_accounts(own, all);
+  if (names.empty()) return {};
+  for (const std::string& recorded : privacy::known_overlaps(own.home, own.hospital).accounts)
+    std::erase(names, recorded);
+  if (names.empty()) return {};
+  return {names,
+          fmt::format("the notes of '{}' overlap those of {}, so the same patients would get "
+                      "a second budget; leave these patients out, or have the overlap "
+                      "recorded in both accounts with --allow-overlap",
+                      own.hospital, privacy::listed_accounts(names))};
 }
 
 }  // namespace
@@ -80,20 +128,18 @@ Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
     HIPPOCRYPT_TRY(all.emplace_back(), inspect_account(config, *read));
   }
   for (const InspectedAccount& own : all) {
-    checks.push_back(
-        {own.hospital, own.standing.is_new, own.standing.others, {}, {}, own.patients});
-    checks.back().are_ids_in_doubt = own.are_ids_in_doubt;
-    checks.back().of_patients = own.check.warnings;
-    if (!config.privacy.allows_overlap) checks.back().refusal = own.check.changed_ids;
-    if (!own.standing.is_new) continue;
-    const auto names = overlapping_accounts(own, all);
-    checks.back().overlapping = names;
-    if (names.empty() && !own.standing.with_same_ids.empty())
-      checks.back().same_ids = same_ids_warning(own);
-    if (!names.empty())
-      checks.back().overlap = privacy::overlap_refusal(own.hospital, names).detail;
-    if (!config.privacy.allows_overlap && !names.empty())
-      checks.back().refusal = checks.back().overlap;
+    const auto [accounts, overlap] =
+        own.standing.is_new ? evidence_against_new(own, all) : evidence_against_existing(own, all);
+    const std::string& refusal = overlap.empty() ? own.check.changed_ids : overlap;
+    checks.push_back({.hospital = own.hospital,
+                      .is_new = own.standing.is_new,
+                      .others = own.standing.others,
+                      .refusal = config.privacy.allows_overlap ? std::string{} : refusal,
+                      .overlap = overlap,
+                      .patients = own.patients,
+                      .overlapping = accounts,
+                      .are_ids_in_doubt = own.are_ids_in_doubt,
+                      .of_patients = own.check.warnings});
   }
   return checks;
 }
@@ -106,6 +152,8 @@ Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes) {
 }
 
 Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config) {
+  for (const std::size_t hospital : config.all_hospitals())
+    HIPPOCRYPT_TRY_VOID(check_has_no_mark(config, hospital));
   RunNotes run_notes{config};
   HIPPOCRYPT_TRY(auto checks, inspect_accounts(run_notes));
   for (const AccountCheck& check : checks) {
@@ -121,78 +169,6 @@ privacy::PatientSplit charged_split(const FederationConfig& config, const Hospit
   if (split && place && privacy::HospitalAccount::would_move_split(*place, *split))
     return privacy::PatientSplit::of_run;
   return patient_split_of(read.file.report);
-}
-
-Status check_has_no_account(const FederationConfig& config, const HospitalNotes& read) {
-  HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
-  place.hospital.clear();  // Every account counts as another one, whatever its name.
-  std::vector<privacy::NotesIdentity> readings = other_readings(config, read);
-  readings.push_back(read.participants.identity);
-  std::string known;
-  if (privacy::HospitalAccount::is_known(place) || bypassed_account(config, read.index)) {
-    known = "carry the mark of a privacy account";
-  }
-  for (privacy::NotesIdentity& identity : readings) {
-    place.identity = std::move(identity);
-    HIPPOCRYPT_TRY(const auto standing, privacy::HospitalAccount::standing(place));
-    if (standing.overlapping.empty()) continue;
-    known =
-        "overlap those of the privacy account " + privacy::listed_accounts(standing.overlapping);
-  }
-  if (known.empty()) return {};
-  return Error{Errc::mismatch,
-               fmt::format("the notes in {} {}, so they are not public; train on them without "
-                           "--public, or choose public or synthetic notes",
-                           config.hospitals[read.index].notes_name(), known)};
-}
-
-Result<std::optional<privacy::NotesMarker>> account_of_notes(std::span<const notes::Note> notes) {
-  const auto home = ledger_home({});
-  if (!home || privacy::account_names(*home).empty()) return std::optional<privacy::NotesMarker>{};
-  privacy::AccountPlace place{*home, {}, {}};
-  place.identity.tags = tags_of(notes).joined(tags_of(notes, notes::Split::heldout));
-  HIPPOCRYPT_TRY(const auto standing, privacy::HospitalAccount::standing(place));
-  if (standing.overlapping.empty()) return std::optional<privacy::NotesMarker>{};
-  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(*home));
-  return std::optional{privacy::NotesMarker{registry.id, standing.overlapping.front()}};
-}
-
-std::optional<std::string> bypassed_account(const FederationConfig& config, std::size_t hospital) {
-  if (config.privacy.ledger != LedgerPlace::run || config.privacy.is_internal) return std::nullopt;
-  std::vector<std::filesystem::path> files = config.hospitals[hospital].deal.pool;
-  if (files.empty()) files.push_back(config.hospitals[hospital].notes);
-  for (const auto& file : files) {
-    if (file.empty()) continue;
-    const auto marker = privacy::NotesMarker::read(file);
-    if (!marker) return std::string{};
-    if (marker->has_value()) return (*marker)->hospital;
-  }
-  return std::nullopt;
-}
-
-std::string bypassed_account_warning(const FederationConfig& config, std::size_t hospital) {
-  const auto account = bypassed_account(config, hospital);
-  if (!account) return {};
-  return fmt::format(
-      "the notes of {} carry the mark of {}, but with privacy.ledger = \"run\" this run is not "
-      "charged to it, so neither epsilon counts all that these patients have spent; {}",
-      config.hospitals[hospital].name,
-      account->empty() ? "a privacy account" : "the privacy account '" + *account + "'",
-      is_private(config.privacy)
-          ? "set privacy.ledger = \"dataset\""
-          : "for a model that stays in the hospital, use `train --internal`");
-}
-
-bool are_practice_notes(const FederationConfig& config) {
-  if (config.privacy.ledger != LedgerPlace::run || config.privacy.is_internal) return false;
-  RunNotes run_notes{config};
-  return std::ranges::all_of(config.all_hospitals(), [&](std::size_t hospital) {
-    if (bypassed_account(config, hospital)) return false;
-    const auto own = run_notes.take(hospital);
-    if (!own || !own->file.report.origins.empty()) return false;
-    const auto account = account_of_notes(own->file.notes);
-    return account && !*account;
-  });
 }
 
 }  // namespace hippocrypt::federation

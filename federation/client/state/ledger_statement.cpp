@@ -9,7 +9,7 @@
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/data/other_readings.hpp"
-#include "federation/client/state/account_check.hpp"
+#include "federation/client/state/known_notes.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/guarantee.hpp"
@@ -111,7 +111,7 @@ StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record
     const std::string& name = config.hospitals[index].name;
     if (std::ranges::count(record.hospitals, name, &HospitalRecord::name) == 0) continue;
     std::ranges::find(run.hospitals, name, &StatedHospital::name)->bypassed_account =
-        bypassed_account(config, index).has_value();
+        !check_has_no_mark(config, index);
   }
   return run;
 }
@@ -120,7 +120,7 @@ Result<std::vector<std::string>> public_runs_on_notes(const FederationConfig& co
                                                       const HospitalNotes& own) {
   privacy::NoteTags tags = config.privacy.ledger == LedgerPlace::dataset
                                ? own.participants.identity.tags
-                               : charged_tags(config, own.file.notes);
+                               : tags_of_all(own.file.notes);
   for (const auto& other : other_readings(config, own)) tags = tags.joined(other.tags);
   std::vector<std::string> found;
   for (const auto& named : std::set{config.privacy.ledger_home, std::filesystem::path{}}) {

@@ -20,6 +20,10 @@ Result<privacy::AccountPlace> account_place(const FederationConfig& config, std:
   place.hospital = hospital.name;
   place.cohorts = config.charged_cohorts();
   if (!hospital.notes.empty()) place.notes = std::filesystem::absolute(hospital.notes);
+  for (const auto option : notes::split_file_options) {
+    const std::string& file = hospital.note_fields.*option;
+    if (!file.empty()) place.heldout_files.push_back(std::filesystem::absolute(file));
+  }
   if (run_folder.empty()) return place;
   place.head = ledger_head_of(run_folder, hospital.name);
   place.other_heads =
@@ -67,7 +71,12 @@ Result<std::optional<Bytes>> ledger_witness(const FederationConfig& config, std:
 Status check_ledger_witness(const FederationConfig& config, std::size_t index, ByteView witness) {
   if (config.privacy.ledger == LedgerPlace::run) return {};
   HIPPOCRYPT_TRY(const auto home, ledger_home(config.privacy.ledger_home));
-  return privacy::check_witness(home, config.hospitals[index].name, witness);
+  const std::string& name = config.hospitals[index].name;
+  Status checked = privacy::check_witness(home, name, witness);
+  if (checked || checked.error().reason != ErrorReason::notes_overlap ||
+      !config.privacy.allows_overlap)
+    return checked;
+  return privacy::record_overlaps(home, name, {{privacy::account_of_other_home}});
 }
 
 }  // namespace hippocrypt::federation

@@ -29,7 +29,8 @@ std::optional<std::string> unfinished_run(const std::filesystem::path& runs,
 /// What the aggregator keeps for the hospital (privacy/registry/ledger_witness.hpp); nothing where
 /// the ledger is the run's. Errors: those of make_witness.
 Result<std::optional<Bytes>> ledger_witness(const FederationConfig& config, std::size_t index);
-/// Errors: those of check_witness.
+/// With privacy.allows_overlap, a witness of another ledger home is recorded as an overlap. Errors:
+/// those of check_witness and record_overlaps.
 Status check_ledger_witness(const FederationConfig& config, std::size_t index, ByteView witness);
 
 }  // namespace hippocrypt::federation

@@ -14,7 +14,6 @@
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/features/synthetic_units.hpp"
-#include "federation/client/state/account_check.hpp"
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/activated_run.hpp"
@@ -117,8 +116,6 @@ void add_hospital_warnings(const FederationConfig& config, const HospitalNotes& 
                            std::vector<Notice>& warnings) {
   if (own.is_capped())
     warnings.push_back(Notice::warning("patients_capped", own.participants.advice));
-  const std::string bypassed = bypassed_account_warning(config, own.index);
-  if (!bypassed.empty()) warnings.push_back(Notice::warning("account_bypassed", bypassed));
   if (config.privacy.deidentify && config.hospitals[own.index].note_fields.markup == "keep") {
     warnings.push_back(Notice::warning(
         "markup_kept",
