@@ -117,12 +117,6 @@ std::vector<privacy::Dependency> ReceivedOrigin::dependencies() const {
 std::vector<Notice> ReceivedOrigin::news(const FederationConfig& config,
                                          AdapterStatement& told) const {
   std::vector<Notice> notices;
-  if (!takes_reports && !told.empty()) {
-    notices.push_back(Notice::warning(
-        "origin_unreported",
-        "the aggregator's release cannot be told which models this hospital uses, so only this "
-        "hospital's statement is sure to count them; ask the coordinator to update it"));
-  }
   const AdapterStatement before = told;
   told.depend_on(within_run_limit(first_adapter));
   told.depend_on(within_run_limit(used));

@@ -91,9 +91,10 @@ TEST(PrivateEvaluationTest, TheIntervalHoldsTheTrueMeasureIn95PercentOfTries) {
 
 /// Plays rounds that begin with these losses, and restarts after each. The adapter of a round is
 /// its number, and a loss of 0 stands for no score. Another hospital scores from `other_from` on.
+/// The run ends before its last `unplayed` rounds.
 EvaluationTracker play(const std::vector<float>& losses, std::uint32_t patience,
-                       std::uint32_t other_from = 99) {
-  EvaluationResult plan = planned({}, 10, static_cast<std::uint32_t>(losses.size()) - 1);
+                       std::uint32_t other_from = 99, std::uint32_t unplayed = 0) {
+  EvaluationResult plan = planned({}, 10, static_cast<std::uint32_t>(losses.size()) - 1 + unplayed);
   plan.settings.every = 1;
   plan.settings.patience = patience;
   EvaluationTracker tracker{plan};
@@ -126,6 +127,16 @@ TEST(PrivateEvaluationTest, StopsAfterEvaluationsInARowWithoutAGain) {
   const EvaluationTracker tracker = play({5, 4, 5, 3, 4, 4, 1, 1}, 2);
   EXPECT_EQ(tracker.kept_adapter(), std::vector{3.0F});
   EXPECT_EQ(tracker.result().history.rounds_trained, 6U);
+}
+
+TEST(PrivateEvaluationTest, AnEarlyEndKeepsOnlyARoundThatHasBeatenALaterOne) {
+  const auto stored = EvaluationTracker::read(play({5, 2, 3}, 0, 99, 4).save({}));
+  ASSERT_TRUE(stored);
+  EXPECT_TRUE(stored->has_result());
+  EXPECT_EQ(stored->kept_adapter(), std::vector{1.0F});
+  EXPECT_FALSE(play({5, 3, 2}, 0, 99, 4).has_result());
+  EXPECT_FALSE(play({5}, 0, 99, 4).has_result());
+  EXPECT_TRUE(play({5, 3, 2}, 0).has_result());
 }
 
 TEST(PrivateEvaluationTest, TheLaterAdapterWinsWhereScoresCannotBeCompared) {

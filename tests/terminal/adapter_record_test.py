@@ -233,7 +233,8 @@ class CheckpointTest(AdapterTest):
         def caveats(folder: str) -> list[str]:
             return [one["code"] for one in self.read(f"{folder}/privacy_statement.json")["reservations"]]
 
-        for command, earlier in (("train", "checkpoints/step_000000000002.ckpt"), ("simulate", "global/round_0001.bin")):
+        for command, earlier in (("train", "checkpoints/step_000000000002.ckpt"),
+                                 ("simulate", "global/round_0001.bin")):
             self.train(command=command)
             self.assertNotIn("chosen_checkpoint", caveats(ADAPTER))
             self.succeed("adapter", "export", "--adapter", f"runs/study/{earlier}", "--peft", "picked")

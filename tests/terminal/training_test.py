@@ -133,6 +133,15 @@ class Training(ProgramTest):
             self.assertEqual((result["kept_round"], result["loss_after"]), (kept, losses[kept]))
             self.check_adapter_is_of_round(command, result, kept)
 
+    def test_finish_delivers_the_round_with_the_best_private_score(self) -> None:
+        self.seed_entropy()
+        self.init("--notes", self.random_pairs("a.csv", 24, heldout=4), "--practice", "--epsilon=inf", "--patients=24",
+                  *OVERFITTING, "--set=training.schedule=constant", "--set=training.warmup_steps=0")
+        for command in ("train", "simulate"):
+            result = self.stop_and_finish(command, "--set=evaluation.epsilon=8", "--set=evaluation.patience=0")
+            scores = result["evaluation"]
+            self.check_adapter_is_of_round(command, result, scores["kept_round"] if scores else result["rounds"])
+
     def test_a_run_on_an_account_gets_no_advice_from_its_exact_losses(self) -> None:
         self.init("--notes", self.random_pairs("a.csv", 40), "--hospital=a", "--epsilon=8", "--patients=40",
                   "--rounds=4", "--learning-rate=0.5")
