@@ -29,8 +29,6 @@ struct HospitalProcessOptions : RunSetup {
   /// aggregator's if it is in none.
   std::string run;
   std::atomic<bool>* reload = nullptr;  ///< set it to read certificate and key again
-  /// Lots must be drawn so that nobody can predict them; only tests say otherwise.
-  federation::LotSource lots = federation::LotSource::secret;
   /// True while there is a session with the aggregator.
   std::shared_ptr<std::atomic<bool>> connected = std::make_shared<std::atomic<bool>>(false);
   federation::CrashHook on_point;

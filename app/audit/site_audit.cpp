@@ -69,7 +69,6 @@ Result<std::unique_ptr<federation::LocalSite>> scratch_site(const SiteAuditOptio
   site.index = options.hospital;
   site.ledger = options.scratch / "site.sqlite";
   site.run = "audit";
-  site.lots = federation::LotSource::secret;
   site.threads = threads;
   site.fill_passes = tiles == SentTiles::constant;
   return federation::LocalSite::create(std::move(site), shared.config, shared.weights,

@@ -269,7 +269,6 @@ class Bench {
     site.index = options_.hospital;
     site.ledger = options_.scratch / fmt::format("site-{}", ++sites_) / "ledger.sqlite";
     site.run = "plan";
-    site.lots = federation::LotSource::secret;
     site.threads = options_.threads;
     site.computes_all_inputs = true;
     return federation::LocalSite::create(std::move(site), local_.model->config,

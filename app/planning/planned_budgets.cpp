@@ -116,11 +116,7 @@ privacy::Statement forecast_statement(const RunPlan& plan, privacy::ModelHistory
                                 .relation = budget.is_replace_one ? "replace_one" : "add_remove",
                                 .no_noise = std::isinf(budget.before.epsilon),
                                 .collusion = budget.collusion_at_most});
-    if (settings.ledger == federation::LedgerPlace::run) {
-      stated.seeded =
-          plan.command == PlannedFor::simulate && settings.sampling_rate < 1 && budget.steps > 0;
-      continue;
-    }
+    if (settings.ledger == federation::LedgerPlace::run) continue;
     const auto known = privacy::known_overlaps_of_ledger(ledger_of(settings, hospital.name));
     stated.accounts_overlap =
         !known.accounts.empty() || (hospital.account && !hospital.account->overlapping.empty());

@@ -67,7 +67,6 @@ federation::HospitalOptions solo_options(const TrainOptions& options,
       folder);
   own.resources = options.resources;
   own.random = make_random(options.random, options.config.hospitals[options.hospital].name);
-  if (is_private(options.config.privacy)) own.lots = federation::LotSource::secret;
   own.interrupt = options.stop;
   own.threads = machine_threads();
   if (options.resume) own.ledger_mode = privacy::LedgerMode::must_exist;

@@ -24,8 +24,6 @@ namespace hippocrypt::federation {
 
 /// The site's `random` also encrypts.
 struct HospitalOptions : LocalSiteOptions {
-  HospitalOptions() { lots = LotSource::seeded_by_step; }
-
   /// Of config.model and config.encryption; null: the hospital opens the model itself, of which
   /// with an encrypted oracle its own part is enough (model::open_hospital_model).
   std::shared_ptr<const SharedModel> model;

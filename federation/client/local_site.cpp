@@ -93,7 +93,7 @@ LocalSite::LocalSite(LocalSiteOptions options, const model::ModelConfig& model_c
       secret_{*random_} {}
 
 privacy::UniformSource& LocalSite::sampler() {
-  if (options_.lots == LotSource::secret) return secret_;
+  if (is_private(config().privacy)) return secret_;
   return seeded_;
 }
 
@@ -109,7 +109,6 @@ Result<privacy::PrivacyEngine> LocalSite::make_engine(const privacy::DpSgdParams
 
 void LocalSite::begin_step(std::uint64_t step) {
   random_->seek("step", step / config().run.steps_per_round + 1, step, 0);
-  if (options_.lots != LotSource::seeded_by_step) return;
   seeded_ = privacy::SeededUniformSource{SeededSequence{
       config().run.seed, "sampling of " + name() + ", step " + std::to_string(step)}};
 }
@@ -170,7 +169,6 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
     model::LinearOracle& oracle) {
   plan.identity.patients.fingerprint = plan.data.fingerprint;
   HIPPOCRYPT_TRY(auto opened, open_ledger(options, std::move(plan.identity)));
-  if (opened.account) options.lots = LotSource::secret;
   HIPPOCRYPT_TRY(const Hash256 fingerprint, dataset_in(opened, options, plan.data.fingerprint));
   std::unique_ptr<LocalSite> site{new LocalSite{
       std::move(options), model_config, std::move(weights), plan, std::move(opened.ledger)}};

@@ -17,14 +17,6 @@
 
 namespace hippocrypt::federation {
 
-/// Where the words come from that draw the lots.
-enum class LotSource : std::uint8_t {
-  seeded,          ///< one sequence for the run; simulations
-  seeded_by_step,  ///< a sequence for each step, so that a resumed run draws what it would have
-                   ///< drawn
-  secret,          ///< the operating system, as amplification by sampling assumes
-};
-
 struct LocalSiteOptions {
   std::shared_ptr<const FederationConfig> config;  ///< of all; needed
   std::size_t index = 0;                           ///< which of config.hospitals
@@ -36,9 +28,7 @@ struct LocalSiteOptions {
   /// File of the secret that DP-Forward's noise follows from, made if there is none; empty: in
   /// memory only, so that every site charges again.
   std::filesystem::path noise_seed;
-  /// Counts only with a ledger of the run: an account in the ledger home gets secret batches.
-  LotSource lots = LotSource::seeded;
-  /// Noise, and secret lots; null: the operating system's.
+  /// Draws the noise, and the batches of a run that has noise; null: the operating system's.
   std::shared_ptr<StepRandom> random;
   std::size_t threads = 1;
   /// Of the accounts of all sites of the process; null: its own.
@@ -106,6 +96,8 @@ class LocalSite {
   LocalSite(LocalSiteOptions options, const model::ModelConfig& model_config,
             std::shared_ptr<const model::ClientWeights> weights, const LocalPlan& plan,
             privacy::Ledger ledger);
+  /// Epsilon assumes secret batches. A run without noise has none, and draws each batch from the
+  /// seed and the step's number, so that it can be repeated.
   privacy::UniformSource& sampler();
   std::filesystem::path cache_folder() const;
   Status delete_at_end(const std::filesystem::path& cached) const;

@@ -37,7 +37,7 @@ class SecretUniformSource final : public UniformSource {
   RandomSource* random_;
 };
 
-/// Reproducible words for simulations on data that is not private. Its name says so in the ledger.
+/// Reproducible words for runs without noise. Its name says so in the ledger.
 class SeededUniformSource final : public UniformSource {
  public:
   explicit SeededUniformSource(SeededSequence sequence) : sequence_{std::move(sequence)} {}

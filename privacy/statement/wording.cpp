@@ -103,18 +103,14 @@ std::string short_headline(const Statement& statement) {
 }
 
 std::string practice_headline(const Statement& statement) {
-  const auto is_of_seed = [](const Clause& one) { return one.code == "seeded"; };
   if (!statement.epsilon || statement.collusion || statement.relation != "add_remove" ||
-      !std::ranges::all_of(statement.reservations, is_of_seed))
+      !statement.reservations.empty())
     return {};
   return fmt::format(
-      "The model has epsilon {} at delta {} for each {}{}.\n{}\n",
+      "The model has epsilon {} at delta {} for each {}{}.\n"
+      "This practice run charges no privacy account, so it is not for real patients.\n",
       epsilon_text(*statement.epsilon, 2), delta_text(statement.delta), statement.unit,
-      statement.has_earlier_runs ? ", including earlier runs" : "; lower is more private",
-      statement.reservations.empty()
-          ? "This practice run charges no privacy account, so it is not for real patients."
-          : "This practice run draws its batches from a known seed, so it is not for real "
-            "patients.");
+      statement.has_earlier_runs ? ", including earlier runs" : "; lower is more private");
 }
 
 std::string above_spending_sentence(const Statement& statement) {

@@ -89,7 +89,8 @@ TEST_F(BudgetViewProgramTest, TheStatementSaysWhatIsClaimedAndAssumed) {
       outcome.out,
       {"Privacy statement: run tiny", "one patient with all their notes", "add_remove",
        "poisson_sampled_gaussian", "by RDP", "by PLD", "not amplified", "total delta",
-       "ledger head", "covered:", "assumed:", "two or more hospitals", "the sampler was seeded"}));
+       "ledger head", "covered:", "assumed:", "two or more hospitals"}));
+  EXPECT_FALSE(contains(outcome.out, "seeded"));
   const json document = printed_json(run({"budget", "out/tiny", "--statement", "--json"}));
   ASSERT_EQ(document.at("hospitals").size(), 3U);
   for (const json& hospital : document.at("hospitals")) {

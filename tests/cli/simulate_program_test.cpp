@@ -59,14 +59,13 @@ TEST_F(SimulateProgramTest, HumanOutputShowsLossesAndEpsilons) {
   EXPECT_TRUE(contains_all(
       outcome.out,
       {"held-out loss before", "after", "change", "epsilon", "budget", "rounds that fit",
-       "adding or removing one patient", "was seeded", "2 rounds in ",
+       "adding or removing one patient", "2 rounds in ",
        "outcome: finished, 2 of 2 rounds; 3 of 3 hospitals", "each paid for 2, of which 2 counted",
        "privacy: worst epsilon", "backend plain-int8", "adapter: ", "run: "}));
   for (const auto& hospital : tiny_.config.hospitals) {
-    // The losses, one row for each of the two rounds, the summary, the paid rounds, and the
-    // seeded batches.
+    // The losses, one row for each of the two rounds, the summary, and the paid rounds.
     const std::size_t worst = lines_with(outcome.out, {"privacy: worst", hospital.name});
-    EXPECT_EQ(lines_with(outcome.out, {hospital.name}), 1U + 2U + 1U + 1U + 1U + worst)
+    EXPECT_EQ(lines_with(outcome.out, {hospital.name}), 1U + 2U + 1U + 1U + worst)
         << outcome.out;
     EXPECT_EQ(lines_with(outcome.out, {hospital.name + " ", " tiny "}), 2U) << outcome.out;
   }

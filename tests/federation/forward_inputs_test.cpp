@@ -37,7 +37,7 @@ class ForwardInputsTest : public TrainingTest {
   }
   /// Held-out loss of a fresh site.
   double loss(const std::string& ledger) {
-    TinySite tiny{tiny_, ledger, LotSource::seeded_by_step, 1, tiny_.folder() / "seed"};
+    TinySite tiny{tiny_, ledger, 1, tiny_.folder() / "seed"};
     LocalSite& site = *tiny.site;
     return site.model().sum_losses(site.start_values(), site.heldout()).value().mean();
   }

@@ -23,7 +23,7 @@ class LocalTrainerTest : public TrainingTest {
   /// The values after `steps` steps, and their reports.
   std::vector<float> train(std::uint64_t steps, std::size_t threads = 1) {
     static int run = 0;
-    TinySite tiny{tiny_, std::to_string(++run) + ".sqlite", LotSource::seeded_by_step, threads};
+    TinySite tiny{tiny_, std::to_string(++run) + ".sqlite", threads};
     auto values = tiny.site->start_values();
     reports_.clear();
     const Status status = take_steps(tiny, {1, 0, steps}, values,

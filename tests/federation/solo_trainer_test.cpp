@@ -71,11 +71,11 @@ TEST_F(SoloTrainerTest, AnInterruptedRunGoesOnBitForBit) {
 
 TEST_F(SoloTrainerTest, TheLedgerIsChargedBeforeAndNeverRefunded) {
   tiny_.config.privacy.noise_multiplier = 1;
-  TinySite first{tiny_, "ledger.sqlite", LotSource::secret};
+  TinySite first{tiny_, "ledger.sqlite"};
   auto values = first.site->start_values();
   ASSERT_FALSE(train(first, values, 2));
   EXPECT_EQ(first.site->engine().status(1).steps, 2U) << "the lots that were drawn";
-  TinySite second{tiny_, "ledger.sqlite", LotSource::secret};
+  TinySite second{tiny_, "ledger.sqlite"};
   ASSERT_TRUE(second.site->trainer().restore(saved_optimizer_, 2));
   ASSERT_TRUE(train(second, values));
   EXPECT_EQ(second.site->engine().status(1).steps, 2U + 7U);

@@ -58,8 +58,7 @@ class AdapterStatementTest(FrontEndTest):
     def test_ledgers_that_do_not_know_each_other_are_composed(self) -> None:
         practice = NOISE + 'ledger = "run"'
         first = self.run_study("simulate", "first", practice, "--compare-alone")
-        self.assertEqual(first["status"], "unconfirmed")
-        self.assertIn("seed", first["warnings"][0])
+        self.assertEqual((first["status"], first["warnings"]), ("private", []))
         alone = self.statement("runs/first/alone/b/adapter")
         self.assertEqual(([one["name"] for one in alone["hospitals"]], alone["epsilon"]), (["b"], first["epsilon"]))
         second = self.run_study("simulate", "second", NOISE, "--continue", "first")

@@ -115,12 +115,12 @@ class NotPrivateTest(FrontEndTest):
         self.assertEqual(terminal.wait(), 0, terminal.shown)
         self.assertNotIn("\ntokens =", (self.folder / "study.toml").read_text())
 
-    def test_full_batches_have_no_seed_and_no_overflow(self) -> None:
+    def test_full_batches_have_no_overflow(self) -> None:
         self.succeed(*INIT, *LABELS, *PRIVATE, "--practice")
-        for rate, status in ((1, "private"), (0.5, "unconfirmed")):
+        for rate in (1, 0.5):
             result = json.loads(self.succeed("simulate", "study.toml", f"--set=privacy.sampling_rate={rate}",
                                              "--set=privacy.noise_multiplier=4", "--json"))
-            self.assertEqual(result["privacy"]["status"], status)
+            self.assertEqual(result["privacy"]["status"], "private")
             self.assertEqual({result["privacy"]["delta"] == 1e-5, result["delta_total"] == 1e-5}, {rate == 1})
 
 

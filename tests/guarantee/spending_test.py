@@ -80,10 +80,11 @@ class ForecastTest(SpendingTest):
             self.assertEqual(result["relation"], "replace_one", command)
         self.assertIn("charged as replace_one", self.succeed("train", "federation.toml"))
 
-    def test_a_simulation_calls_only_a_practice_run_seeded(self) -> None:
+    def test_a_simulation_samples_secretly_with_and_without_an_account(self) -> None:
         sampled = ("--set=privacy.sampling_rate=0.5", "--set=privacy.noise_multiplier=2")
-        self.assertNotIn("seed", self.succeed("simulate", "federation.toml", *sampled))
-        self.assertIn("seeded", self.succeed("simulate", "federation.toml", "--set", "privacy.ledger=run", *sampled))
+        for ledger in ("run", "dataset"):
+            self.assertNotIn("seed", self.succeed("simulate", "federation.toml", f"--set=privacy.ledger={ledger}",
+                                                  *sampled))
 
 
 class CapRuleTest(SpendingTest):

@@ -6,12 +6,12 @@
 #include "model/source/open_model.hpp"
 #include "tests/support/counting_oracle.hpp"
 #include "tests/support/tiny_federation.hpp"
+#include "tests/testing_program/step_prf.hpp"
 
 namespace hippocrypt::test_support {
 
 struct TinySite {
   TinySite(const TinyFederation& tiny, const std::string& ledger,
-           federation::LotSource lots = federation::LotSource::seeded_by_step,
            std::size_t threads = 1, const std::filesystem::path& noise_seed = {})
       : bundle{model::open_model(tiny.config.model.path.string()).value()},
         weights{bundle.model.base},
@@ -23,7 +23,7 @@ struct TinySite {
     options.config = std::make_shared<const federation::FederationConfig>(tiny.config);
     options.ledger = tiny.folder() / ledger;
     options.run = "test";
-    options.lots = lots;
+    options.random = std::make_shared<testing_program::StepPrf>(1, ledger);
     options.threads = threads;
     options.noise_seed = noise_seed;
     site = federation::LocalSite::create(

@@ -99,7 +99,6 @@ Status join(const std::string& file, const std::vector<std::string>& words) {
   options.run = value_of(words, "--run");
   options.stop = &app::install_interrupt_handler();
   options.reload = &app::install_reload_handler();
-  options.lots = federation::LotSource::seeded_by_step;  // as a simulation's
   options.random = prf_factory(options.config.run.seed);
   options.resources.scorer = scorer_of(options.config);
   options.on_event = tell;

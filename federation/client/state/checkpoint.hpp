@@ -1,7 +1,7 @@
 #pragma once
-// What a training by one hospital needs to go on: all of its state between two steps. The lots and
-// the learning rate of a step follow from its number (LotSource::seeded_by_step, Schedule), so
-// steps_done is the position of both.
+// What a training by one hospital needs to go on: all of its state between two steps. The
+// learning rate of a step is derived from its number, and so is the batch of a run without noise,
+// so steps_done is the position of both.
 
 #include <cstdint>
 #include <string>
