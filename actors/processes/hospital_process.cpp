@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "actors/actor_threads.hpp"
+#include "actors/processes/known_keys.hpp"
 #include "actors/processes/members.hpp"
 #include "actors/processes/participation.hpp"
 #include "actors/processes/roster_consent.hpp"
@@ -60,7 +61,7 @@ Status check_welcome(const Own& own, const Welcome& welcome) {
   return Error{Errc::malformed, "the aggregator sent an invalid run name"};
 }
 
-/// Errors: those of check_members, mismatch.
+/// Errors: those of check_members and check_known_keys, mismatch.
 Result<SecurePart> secure_part(const Own& own, const Welcome& welcome) {
   const auto& config = own.options.config;
   HIPPOCRYPT_TRY(const auto members, check_members(config, welcome.certificates, own.authority));
@@ -69,6 +70,8 @@ Result<SecurePart> secure_part(const Own& own, const Welcome& welcome) {
                                      " is not the signing key of this hospital's certificate; "
                                      "restore the key that the certificate was requested with"};
   }
+  if (config.masks_sums())
+    HIPPOCRYPT_TRY_VOID(check_known_keys(config, members, own.options.folder));
   HIPPOCRYPT_TRY(const auto terms, secure_terms(config, members, welcome.run));
   return SecurePart{terms, own.identity};
 }

@@ -5,6 +5,7 @@
 
 #include <cmath>
 
+#include "actors/processes/known_keys.hpp"
 #include "actors/processes/members.hpp"
 #include "actors/processes/roster_consent.hpp"
 #include "federation/common/shared_noise.hpp"
@@ -146,6 +147,22 @@ TEST_F(PinnedRoster, InventedHospitalsWouldRemoveNoiseAndAreRefused) {
   certificates_only.privacy.noise = federation::NoiseMode::shared;
   EXPECT_THAT(checked(certificates_only, invented).error().detail,
               testing::HasSubstr("needs the public_key"));
+}
+
+TEST_F(PinnedRoster, WithoutARosterTheFirstKeysHoldUntilTheSettingsPinOthers) {
+  auto unpinned = config;
+  unpinned.privacy.noise = federation::NoiseMode::own;
+  for (auto& hospital : unpinned.hospitals) hospital.public_key.clear();
+  const auto meet = [&](const federation::FederationConfig& settings, const Parties& parties) {
+    return check_known_keys(settings, checked(settings, parties).value(), folder.path());
+  };
+  ASSERT_TRUE(meet(unpinned, invented));
+  EXPECT_TRUE(meet(unpinned, invented));
+  EXPECT_THAT(meet(unpinned, real).error().detail,
+              testing::HasSubstr("clinic-1 has another signing key than before"));
+  EXPECT_TRUE(meet(config, real));
+  EXPECT_TRUE(meet(unpinned, real));
+  EXPECT_FALSE(meet(unpinned, invented));
 }
 
 TEST_F(PinnedRoster, NoRealHospitalConfirmsARosterThatReplacesItsKey) {
