@@ -207,6 +207,9 @@ class ConsoleTest(unittest.TestCase):
         browser.see("923 notes of 500 patients")
         browser.fill("hospital", "Klinik Süd")
         browser.click("Next")
+        browser.see("The bundled toy model, for trying")
+        self.assertEqual(browser.texts("label:has([name=model]:checked)"), [])
+        browser.click("toy model, for trying")
         browser.see("million")
         browser.click("Next")
         browser.fill("epsilon", "8")
@@ -278,6 +281,7 @@ class ConsoleTest(unittest.TestCase):
         self.assertFalse(browser.driver.find_element("xpath", "//button[.='Next']").is_enabled())
         hospital()
         browser.click("Next")
+        browser.click("toy model, for trying")
         browser.see("million")
         browser.click("Next")
         for name, value in (("rounds", "1"), ("budget", budget), ("epsilon", "3"), ("patients", "50")):

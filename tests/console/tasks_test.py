@@ -77,6 +77,7 @@ class TasksTest(unittest.TestCase):
         for at in range(3):
             browser.find(f"section:nth-child({at + 1}) [name=hospital]").send_keys(f"clinic-{at}")
         browser.click("Next")
+        browser.click("toy model, for trying")
         browser.see("million")
         browser.click("Next")
         browser.fill("patients", "100")
@@ -104,6 +105,7 @@ class TasksTest(unittest.TestCase):
         browser.fill("hospital", "st-anna")
         browser.fill("instruction", INSTRUCTION)
         browser.click("Next")
+        browser.click("toy model, for trying")
         browser.see("million")
         (self.files / "examples.csv").write_text("input,answer\nHe has asthma,salbutamol\n")
         browser.fill("examples", str(self.files / "examples.csv"))
