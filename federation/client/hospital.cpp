@@ -205,12 +205,13 @@ Status Hospital::measure_start(const Watcher& watcher) {
   const WorkTurn turn{slots_.get()};
   HIPPOCRYPT_TRY_VOID(prepare(watcher));
   const double round = step_time().count() * config.run.steps_per_round;
-  if (round > config.rounds.deadline_s) {
-    watcher.note(Notice::warning(
-        "deadline_too_short",
-        fmt::format("a round then takes {:.3g} s, which is more than federation.deadline_s = {:g}; "
-                    "raise the deadline or lower run.steps_per_round",
-                    round, config.rounds.deadline_s)));
+  if (round > config.rounds.deadline_s && !config.evaluation.only) {
+    return Error{Errc::invalid_config,
+                 fmt::format("with privacy.constant_time a round takes {:.3g} s, which is more "
+                             "than federation.deadline_s = {:g}, so this hospital would pay for "
+                             "rounds that do not count; raise the deadline or lower "
+                             "run.steps_per_round",
+                             round, config.rounds.deadline_s)};
   }
   if (is_measured_) return {};
   HIPPOCRYPT_TRY(const auto first, site_->first_values());

@@ -86,10 +86,9 @@ TEST_F(BudgetViewProgramTest, TheStatementSaysWhatIsClaimedAndAssumed) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
   const Outcome outcome = succeeded(run({"budget", "out/tiny", "--statement"}));
   EXPECT_TRUE(contains_all(
-      outcome.out,
-      {"Privacy statement: run tiny", "one patient with all their notes", "add_remove",
-       "poisson_sampled_gaussian", "by RDP", "by PLD", "not amplified", "total delta",
-       "ledger head", "covered:", "assumed:", "two or more hospitals"}));
+      outcome.out, {"Privacy statement: run tiny", "one patient with all their notes", "add_remove",
+                    "poisson_sampled_gaussian", "by RDP", "by PLD", "not amplified", "total delta",
+                    "ledger head", "covered:", "assumed:", "two or more hospitals"}));
   EXPECT_FALSE(contains(outcome.out, "seeded"));
   const json document = printed_json(run({"budget", "out/tiny", "--statement", "--json"}));
   ASSERT_EQ(document.at("hospitals").size(), 3U);

@@ -278,15 +278,12 @@ TEST_F(HospitalPartTest, DamagedFilesAreRefused) {
   EXPECT_EQ(opened(), Errc::not_found);
 }
 
-TEST_F(HospitalPartTest, APartOfAnEarlierReleaseTrainsWithAWarning) {
+TEST_F(HospitalPartTest, APartWithoutItsCheckKeyIsRefused) {
   tiny_.config.model.path = part();
   tiny_.config.encryption.exact_channels = channels;
-  EXPECT_EQ(federation::unchecked_server_warning(tiny_.config), "");
   std::filesystem::remove(part() + "/check.key");
-  EXPECT_NE(federation::unchecked_server_warning(tiny_.config).find("has no check.key"),
-            std::string::npos);
   WatchedTransport server{serve()};
-  EXPECT_FALSE(one_round(options(part(), nullptr), server).values.empty());
+  EXPECT_TRUE(refusal(options(part(), nullptr), &server).contains("check.key is missing"));
 }
 
 }  // namespace hospital_part_test

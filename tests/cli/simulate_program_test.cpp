@@ -65,8 +65,7 @@ TEST_F(SimulateProgramTest, HumanOutputShowsLossesAndEpsilons) {
   for (const auto& hospital : tiny_.config.hospitals) {
     // The losses, one row for each of the two rounds, the summary, and the paid rounds.
     const std::size_t worst = lines_with(outcome.out, {"privacy: worst", hospital.name});
-    EXPECT_EQ(lines_with(outcome.out, {hospital.name}), 1U + 2U + 1U + 1U + worst)
-        << outcome.out;
+    EXPECT_EQ(lines_with(outcome.out, {hospital.name}), 1U + 2U + 1U + 1U + worst) << outcome.out;
     EXPECT_EQ(lines_with(outcome.out, {hospital.name + " ", " tiny "}), 2U) << outcome.out;
   }
   EXPECT_FALSE(contains(outcome.out, "round 1/2")) << outcome.out;

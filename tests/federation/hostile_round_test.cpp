@@ -79,6 +79,16 @@ TEST_F(HostileRoundTest, AFinalAdapterThatOverflowsIsNoFailure) {
               testing::ElementsAre(HasSubstr("held-out notes")));
 }
 
+TEST_F(HostileRoundTest, APaddedRoundThatMustMissItsDeadlineIsNotPaidFor) {
+  tiny_.config.encryption.oracle = OracleKind::plain_int8;
+  tiny_.config.privacy.constant_time = true;
+  tiny_.config.rounds.deadline_s = 0.01;
+  const auto hospital =
+      Hospital::create(hospital_options(tiny_, 0, "hospital", "run"), nullptr).value();
+  EXPECT_THAT(hospital->measure_start().error().detail, HasSubstr("raise the deadline"));
+  EXPECT_TRUE(hospital->site().ledger().rows().empty());
+}
+
 TEST_F(HostileRoundTest, OnlyTheUserEndsTheWaitOfAStep) {
   tiny_.config.privacy.constant_time = true;
   const auto hospital = start();

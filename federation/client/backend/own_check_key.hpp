@@ -18,8 +18,8 @@ using SharedCheckKey = std::shared_ptr<const protocol::CheckKey>;
 Result<SharedCheckKey> draw_check_key(const model::ModelConfig& shape,
                                       const model::FrozenWeights& weights,
                                       bool with_backward = true, const WorkObserver& observer = {});
-/// Does the same for a converted model; a hospital's part brings its key. Errors: also those of
-/// protocol::load_check_key.
+/// Does the same for a converted model; a hospital's part brings its key. Errors: also
+/// not_found (the part lacks it), and those of protocol::load_check_key.
 Result<SharedCheckKey> check_key_for(const EncryptionConfig& encryption,
                                      const model::ModelBundle& bundle, bool with_backward = true,
                                      const WorkObserver& observer = {});
