@@ -18,6 +18,7 @@
 #include "base/plain_name.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_settings.hpp"
+#include "model/files/model_sample.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -144,6 +145,15 @@ Status pin_signing_keys(const federation::SiteFile& site, Document& settings) {
   return {};
 }
 
+/// Gives `model.tokenizer` the value of the coordinator's new model.
+Status renew_tokenizer(Document& settings) {
+  if (settings.find("model.tokenizer") == nullptr) return {};
+  HIPPOCRYPT_TRY(const auto config, read_federation(settings, federation::PartyRole::hospital));
+  const std::string digest =
+      model::tokenizer_digest(model::sample_model(config.model.path.string()));
+  return settings.apply("model.tokenizer=" + toml_string(digest));
+}
+
 /// A run that has begun could not resume with other settings.
 Status check_run_is_new(const federation::SiteFile& site,
                         const federation::FederationConfig& next) {
@@ -228,6 +238,9 @@ Result<Invited> update_study(const CoordinatorFolder& folder,
   if (evaluation != nullptr && std::ranges::any_of(overrides, is_name))
     evaluation->erase("count_first");
   HIPPOCRYPT_TRY(Document next, Document::parse(toml_file_text(file), site.federation, overrides));
+  if (next.root()["model"]["path"].value<std::string>() !=
+      present.root()["model"]["path"].value<std::string>())
+    HIPPOCRYPT_TRY_VOID(renew_tokenizer(next));
   HIPPOCRYPT_TRY_VOID(pin_signing_keys(site, next));
   HIPPOCRYPT_TRY(auto config, fill_invitation(next, invitation));
   HIPPOCRYPT_TRY_VOID(check_run_is_new(site, config));

@@ -214,6 +214,7 @@ Status review_hospital(Proposal& proposal) {
   HIPPOCRYPT_TRY(site.hospital, read_hospital_sections(proposal.site));
   HIPPOCRYPT_TRY(proposal.config, with_own_hospital(std::move(proposal.config), site));
   proposal.reports_budget = site.hospital.report_budget;
+  HIPPOCRYPT_TRY_VOID(check_study_tokenizer(proposal.config.model));
   auto& checks = proposal.checks;
   std::ranges::move(check_hospital_data(site, proposal.config), std::back_inserter(checks));
   HIPPOCRYPT_TRY_VOID(review_count(proposal, site));
@@ -300,13 +301,15 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
                  read_federation(proposal.settings, is_hospital ? federation::PartyRole::hospital
                                                                 : federation::PartyRole::server));
   const auto& privacy = proposal.config.privacy;
+  const auto& encryption = proposal.config.encryption;
   const bool protects = privacy.ledger == federation::LedgerPlace::dataset &&
-                        federation::is_private(privacy) &&
-                        !proposal.config.encryption.insecure_test;
+                        federation::is_private(privacy) && !encryption.insecure_test &&
+                        encryption.oracle != federation::OracleKind::encrypted_lwe;
   if (is_hospital && !protects && !choices.is_practice) {
-    return Error{Errc::invalid_config,
-                 "these settings turn off the privacy account, the noise or the encryption; add "
-                 "--practice only if your notes are synthetic or public"};
+    return Error{
+        Errc::invalid_config,
+        "these settings turn off the privacy account, the noise, the encryption or the "
+        "checks of the blind server; add --practice only if your notes are synthetic or public"};
   }
   for (const Notice& notice : of_reading) proposal.checks.push_back(warning("notes", notice.text));
   proposal.changes = offered_changes(own, proposal.offer.settings);

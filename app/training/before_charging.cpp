@@ -13,7 +13,6 @@
 #include "app/training/account_limits.hpp"
 #include "app/training/begun_patients.hpp"
 #include "app/training/peft_notice.hpp"
-#include "base/utf8.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/data/value_check.hpp"
@@ -21,7 +20,6 @@
 #include "federation/client/state/known_notes.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "model/files/model_sample.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "task/notes/report_warnings.hpp"
 
@@ -58,19 +56,6 @@ Result<HospitalForecasts> say_spending(const IntendedRun& run, RunChannel& chann
     HIPPOCRYPT_TRY_VOID(check_budgets_reach_end(run.config, run.hospitals.size(), forecasts));
   for (const Notice& notice : notices) channel.note(notice);
   return forecasts;
-}
-
-std::optional<Notice> other_tokenizer(const federation::ModelSource& source) {
-  if (source.tokenizer.empty()) return {};
-  const std::string own = model::tokenizer_digest(model::sample_model(source.path.string()));
-  if (own.empty() || own == source.tokenizer) return {};
-  return Notice::warning(
-      "other_tokenizer",
-      fmt::format(
-          "the tokenizer of {} is {}, but model.tokenizer is {}, so other hospitals may cut "
-          "the same words differently; use the same vocabulary and tokenizer_config.json as they "
-          "do",
-          source.path.string(), own, shown(source.tokenizer)));
 }
 
 bool began_not_private(const std::filesystem::path& run) {
@@ -238,7 +223,6 @@ Result<HospitalForecasts> announce_run(const IntendedRun& run, std::span<const N
   warn_of_ignored_settings(run, channel);
   HIPPOCRYPT_TRY(const auto of_start, federation::start_adapter_warnings(run.config));
   for (const Notice& warning : of_start) channel.note(warning);
-  if (const auto notice = other_tokenizer(run.config.model)) channel.note(*notice);
   if (const auto notice = peft_notice(run.config.model.path.string())) channel.note(*notice);
   for (const Notice& warning : of_count) channel.note(warning);
   HIPPOCRYPT_TRY(HospitalForecasts forecasts, say_spending(run, channel));

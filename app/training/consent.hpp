@@ -1,5 +1,5 @@
 #pragma once
-// Holds a hospital's run to the figures in the terms that it has accepted.
+// Holds a hospital's run to the tokenizer and the figures that it has accepted.
 
 #include "app/settings/document.hpp"
 #include "app/training/before_charging.hpp"
@@ -15,8 +15,12 @@ inline constexpr const char* accepted_terms_file = "accepted_terms.txt";
 /// io.
 Status save_consent(const Document& settings, const privacy::Spending& most);
 
-/// Refuses a new run that could exceed those figures. They do not bind settings that the hospital
-/// has written itself. Errors: mismatch, io, malformed, unsupported (a newer format).
+/// Refuses a copy of the model that gives other tokens than `model.tokenizer` says. Errors:
+/// mismatch.
+Status check_study_tokenizer(const federation::ModelSource& source);
+
+/// Refuses a new run with such a copy, or one that could exceed the saved figures, whatever has
+/// changed since. Errors: mismatch, io, malformed, unsupported (a newer format).
 Status check_accepted_terms(const IntendedRun& run, const federation::SiteFile& site,
                             RunChannel& channel);
 

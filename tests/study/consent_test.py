@@ -25,8 +25,19 @@ class ConsentTest(StudyTest):
             self.assertNotIn("takes its epsilon", refused)
         self.assertIn("You spend", self.at("a", "study", "accept", INVITATION, "--yes"))
         self.train(aggregator, hospitals=["a"])
+
+    def test_edited_settings_do_not_lift_the_accepted_epsilon(self) -> None:
+        self.set_up("--budget=20", hospitals=["a"])
+        for settings in (self.folder / "a/federation.toml", self.folder / "centre/aggregator/federation.toml"):
+            settings.write_text(settings.read_text().replace("epsilon = 3", "epsilon = 9"))
+        self.aggregator()
+        self.assertRegex(self.join("a").ends(1), "error: .*terms allow epsilon 3.0000 .*study accept")
         shutil.copy(SOURCE / "tests/study/samples/accepted_terms_1.json", self.folder / "a/accepted_terms.json")
-        Process(self, "a", PROGRAM, "join", "site.toml").says("was edited")
+        self.assertIn("terms allow epsilon 2.5000", self.join("a").ends(1))
+
+    def test_a_server_that_cannot_be_checked_is_only_for_practice(self) -> None:
+        self.create("--server", free_address(), "--set=encryption.backend=encrypted-lwe", hospitals=["a"])
+        self.refuses("a", "checks of the blind server", *self.acceptance("a"), "--yes")
 
     def copy_sample(self) -> None:
         if not SAMPLE.is_dir() and os.environ.get("CI") != "true":

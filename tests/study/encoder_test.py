@@ -28,6 +28,10 @@ class EncoderTest(StudyTest):
             (self.folder / f"{name}.jsonl").write_text("".join(lines[:300]))
             self.at(name, "study", "accept", INVITATION, "--yes", "--name", name, "--model", ENCODER,
                     "--notes", f"../{name}.jsonl")
+        other = shutil.copytree(ENCODER, self.folder / "other")
+        options = json.loads((other / "tokenizer_config.json").read_text())
+        (other / "tokenizer_config.json").write_text(json.dumps(options | {"do_lower_case": False}))
+        self.refuses("st-anna", "cut words differently", "study", "accept", INVITATION, "--yes", "--model", other)
         self.approve(*HOSPITALS)
         for name in ("model.safetensors", "tokenizer.json"):
             (model / name).unlink()

@@ -11,8 +11,8 @@
 namespace hippocrypt::test_support {
 
 struct TinySite {
-  TinySite(const TinyFederation& tiny, const std::string& ledger,
-           std::size_t threads = 1, const std::filesystem::path& noise_seed = {})
+  TinySite(const TinyFederation& tiny, const std::string& ledger, std::size_t threads = 1,
+           const std::filesystem::path& noise_seed = {})
       : bundle{model::open_model(tiny.config.model.path.string()).value()},
         weights{bundle.model.base},
         oracle{weights} {

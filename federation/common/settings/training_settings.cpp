@@ -50,7 +50,7 @@ SettingRows settings_of(ModelSource& config) {
        "measured"},
       {"tokenizer", text(config.tokenizer), Use::other,
        "fingerprint of an encoder's vocabulary and of options such as `do_lower_case`. `init` "
-       "writes it, and a hospital whose copy of the model would give other tokens gets a warning",
+       "writes it, and a hospital whose copy of the model would give other tokens cannot join",
        "none"},
       {"matrix_scales", Values{&config.matrix_scales}, Use::result_if_set,
        "from recipe 2 on: the matrices whose size is [far "
