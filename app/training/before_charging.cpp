@@ -181,6 +181,8 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
 }
 
 Result<RunDependencies> check_dependencies(const IntendedRun& run, RunChannel& channel) {
+  if (!run.resumed)
+    HIPPOCRYPT_TRY_VOID(federation::check_base_of_start(run.config, run.first_adapter));
   HIPPOCRYPT_TRY(auto models, find_dependencies(run.notes, run.hospitals, run.first_adapter));
   const bool is_settled = run.resumed && !run.is_joining && began_not_private(*run.resumed);
   HIPPOCRYPT_TRY(const auto notices,
