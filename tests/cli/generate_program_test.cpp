@@ -73,6 +73,19 @@ TEST_F(GenerateProgramTest, EncryptedTrafficFollowsTheNumberOfTokens) {
   EXPECT_LT(four, 4.0 * one);
 }
 
+TEST_F(GenerateProgramTest, TheServerSeesAPromptsLengthOnlyAsAPowerOfTwo) {
+  const auto request_bytes = [&](const std::string& prompt, int tokens) {
+    const json document = printed_json(
+        generate({"--prompt", prompt, "--max-tokens", "1", "--json", "--oracle", "encrypted",
+                  "--params", "rlwe1024", "--record-request", "request.bin"}));
+    EXPECT_EQ(document.at("prompt_tokens"), tokens);
+    return std::filesystem::file_size(folder() / "request.bin");
+  };
+  const auto of_eight = request_bytes("a a a a a a a", 8);
+  EXPECT_EQ(request_bytes("a a a a", 5), of_eight);
+  EXPECT_GT(request_bytes("a a a a a a a a", 9), of_eight);
+}
+
 TEST_F(GenerateProgramTest, ABlindHeadCostsTrafficAndSaysTheSame) {
   const auto with = [&](const Words& more) {
     return generated(concat(more, {"--greedy", "--params", "rlwe1024"}));

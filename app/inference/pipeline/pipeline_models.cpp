@@ -33,8 +33,10 @@ Result<ModelOptions> assertion_model_options(const ModelOptions& first) {
   }
   auto found = with_base_model(options);
   if (found || first.model.empty()) return found;
-  options.model = first.model;  // A common base model may have moved. Another one gives a warning.
-  return with_base_model(options);
+  options.model = first.model;  // A common base model may have moved.
+  HIPPOCRYPT_TRY(options, with_base_model(options));
+  HIPPOCRYPT_TRY_VOID(check_base_model(options.adapter, options.model));
+  return options;
 }
 
 Result<PipelineModels> PipelineModels::open(const ModelOptions& options,

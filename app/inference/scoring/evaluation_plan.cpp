@@ -74,6 +74,8 @@ Status settle_evaluated_models(const EvaluationOptions& options, EvaluationPlan&
   for (EvaluatedModel& model : plan.models) {
     model.options.model = base.model;
     model.options.site = base.site;
+    if (options.model.model.empty())
+      HIPPOCRYPT_TRY_VOID(check_base_model(model.options.adapter, base.model));
     HIPPOCRYPT_TRY(model.task, recorded_task(model.options));
     if (!type_of(model.task).has_answers) model.task = {};
     if (!model.task.is_declared()) continue;

@@ -93,7 +93,19 @@ std::vector<std::string> base_model_names(const std::filesystem::path& adapter,
   return names;
 }
 
-/// Prefers a model with the recorded weights. Any other one is named by open_adapter's warning.
+/// Says how the model differs from the adapter's base model. The result is empty if it does not.
+std::string base_model_difference(const std::string& adapter, const KnownRecord& record,
+                                  const std::string& spec) {
+  if (!record) return {};
+  const std::string what = model::sample_difference(record->base_sample, model::sample_model(spec));
+  if (what.empty()) return {};
+  const std::string& base = record->base_name.empty() ? record->base_path : record->base_name;
+  return fmt::format(
+      "the adapter {} was trained on {}, but is used with {}, which differs from that model in its "
+      "{}",
+      adapter, shown(base, most_shown_base_bytes), shown(spec, most_shown_base_bytes), what);
+}
+
 Result<std::string> find_base_model(const std::string& adapter) {
   HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(adapter));
   const auto names = base_model_names(adapter, record);
@@ -101,14 +113,14 @@ Result<std::string> find_base_model(const std::string& adapter) {
     if (!is_run_checkpoint(adapter)) HIPPOCRYPT_TRY_VOID(model::read_adapter_folder(adapter));
     return Error{Errc::not_found, adapter + " does not name its base model; give it with --model"};
   }
-  std::string changed;
+  std::optional<Error> replaced;
   for (const std::string& name : names) {
-    const auto sample = model::sample_model(name, model::Sampled::weights);
-    if (!sample.is_of_whole_model()) continue;
-    if (!record || model::sample_difference(record->base_sample, sample).empty()) return name;
-    if (changed.empty()) changed = name;
+    if (!model::sample_model(name, model::Sampled::weights).is_of_whole_model()) continue;
+    const Status same = check_base_model(adapter, name);
+    if (same) return name;
+    if (!replaced) replaced = same.error();
   }
-  if (!changed.empty()) return changed;
+  if (replaced) return *replaced;
   const bool has_name = record && !record->base_name.empty();
   const std::string& base = has_name ? record->base_name : names.front();
   std::string remedy = "give the model's folder or file with --model";
@@ -123,6 +135,15 @@ Result<std::string> find_base_model(const std::string& adapter) {
 }
 
 }  // namespace
+
+Status check_base_model(const std::string& adapter, const std::string& spec) {
+  if (adapter.empty()) return {};
+  HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(adapter));
+  const std::string difference = base_model_difference(adapter, record, spec);
+  if (difference.empty()) return {};
+  return Error{Errc::mismatch,
+               difference + "; restore the base model, or name a copy of it with --model"};
+}
 
 Result<ModelOptions> with_whole_base_model(ModelOptions options) {
   HIPPOCRYPT_TRY_VOID(settle_adapter(options));
@@ -149,7 +170,8 @@ Result<ModelOptions> with_whole_base_model(ModelOptions options) {
 
 Result<ModelOptions> with_base_model(const ModelOptions& options) {
   auto local = with_whole_base_model(options);
-  if (local || local.error().code != Errc::not_found) return local;
+  if (local || (local.error().code != Errc::not_found && local.error().code != Errc::mismatch))
+    return local;
   ModelOptions remote = options;
   if (!settle_adapter(remote) || remote.adapter.empty()) return local;
   remote.site =
@@ -198,18 +220,12 @@ Result<task::TaskConfig> recorded_task(const ModelOptions& options) {
 
 Result<model::AdapterFolder> open_adapter(const ModelOptions& options) {
   HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(options.adapter));
-  const std::string difference =
-      record ? model::sample_difference(record->base_sample, model::sample_model(options.model))
-             : "";
+  const std::string difference = base_model_difference(options.adapter, record, options.model);
   if (!difference.empty() && options.on_notice) {
-    const std::string& base = record->base_name.empty() ? record->base_path : record->base_name;
     options.on_notice(Notice::warning(
         "other_base_model",
-        fmt::format(
-            "the adapter {} was trained on {}, but is used with {}, which differs from that "
-            "model in its {}; the results may be meaningless, so give the right model with --model",
-            options.adapter, shown(base, most_shown_base_bytes),
-            shown(options.model, most_shown_base_bytes), difference)));
+        fmt::format("{}; the results may be meaningless, so give the right model with --model",
+                    difference)));
   }
   HIPPOCRYPT_TRY(const auto config, model::open_config(options.model));
   if (!is_run_checkpoint(options.adapter)) return model::read_adapter_for(config, options.adapter);

@@ -11,10 +11,14 @@
 
 namespace hippocrypt::app {
 
+/// Checks a model that the user has not named for this adapter. Errors: mismatch (the adapter was
+/// trained on other weights or with another tokenizer), those of read_adapter_record.
+Status check_base_model(const std::string& adapter, const std::string& spec);
+
 /// Returns `options` with `run` replaced by that run's `adapter`, and with the adapter's base model
 /// unless they name a model or a site. No weights are loaded, and a second call changes nothing.
 /// Errors: invalid_config (nothing names a model), not_found (the run, its adapter or the base
-/// model), those of read_adapter_record.
+/// model), those of check_base_model.
 Result<ModelOptions> with_whole_base_model(ModelOptions options);
 /// Does the same, but names the site file of the adapter's run if that run had only a client part.
 Result<ModelOptions> with_base_model(const ModelOptions& options);

@@ -98,6 +98,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   federation::EncryptionConfig encryption = federation.encryption;
   const std::string spec = federation.model.path.string();
   HIPPOCRYPT_TRY_VOID(check_use(spec, flags, use));
+  HIPPOCRYPT_TRY_VOID(check_base_model(flags.adapter, spec));
   encryption.server_blocks = federation::left_open;  // all of them
   if (!encryption.uses_server()) {
     return Error{Errc::invalid_config,
@@ -133,7 +134,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   session->adapter_ = std::move(adapter);
   session->task_ = std::move(task);
   session->oracle_ = OracleSession::over(std::move(server), encryption, parts, threads_of(flags));
-  session->oracle_->set_capacity(0);
+  session->oracle_->pad_for_inference();
   if (encryption.two_trips) HIPPOCRYPT_TRY_VOID(session->choose_trips(note));
   return session;
 }
@@ -335,7 +336,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOpti
   session->adapter_ = std::move(adapter);
   HIPPOCRYPT_TRY(session->task_, recorded_task(flags));
   HIPPOCRYPT_TRY(session->oracle_, OracleSession::create(options, session->bundle_));
-  session->oracle_->set_capacity(0);
+  session->oracle_->pad_for_inference();
   return session;
 }
 

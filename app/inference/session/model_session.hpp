@@ -31,7 +31,7 @@ enum class ModelUse : std::uint8_t {
 
 class ModelSession final : public task::TaskModel, public NoteModel {
  public:
-  /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
+  /// A blind server sees token counts only as powers of two. Errors: invalid_config (a flag),
   /// those of with_base_model, open_model, open_adapter and OracleSession::create, or with --site
   /// those of load_site_of, ask_servers and take_oracle_parts. `stop` takes the place of the
   /// options' token, and must outlive the session.

@@ -6,6 +6,7 @@
 
 #include "actors/in_process_model.hpp"
 #include "base/file.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
 #include "federation/protocol/core/frame.hpp"
 #include "federation/protocol/core/transport.hpp"
 
@@ -70,9 +71,13 @@ std::unique_ptr<OracleSession> OracleSession::over(
   const std::size_t half = (threads + 1) / 2;  // the two large products of a trip run side by side
   for (auto& helper : session->helpers_) {
     helper = federation::HospitalOracle::create(encryption, parts, session->transport_.get(), half);
-    helper->set_capacity(0);
+    helper->set_capacity(protocol::EncryptedOracle::rounded_capacity);
   }
   return session;
+}
+
+void OracleSession::pad_for_inference() {
+  set_capacity(protocol::EncryptedOracle::rounded_capacity);
 }
 
 std::optional<model::TripOracles> OracleSession::trip_oracles() {

@@ -44,6 +44,8 @@ class OracleSession {
   std::optional<model::TripOracles> trip_oracles();
   /// Tokens that every product sends from now on; 0: as many as there are, which shows how many.
   void set_capacity(std::size_t tokens) { oracle_->set_capacity(tokens); }
+  /// From now on, a blind server sees each product's tokens rounded up to a power of two.
+  void pad_for_inference();
   std::uint64_t bytes_up() const { return sum_of(&federation::HospitalOracle::bytes_up); }
   std::uint64_t bytes_down() const { return sum_of(&federation::HospitalOracle::bytes_down); }
   bool has_server() const { return transport_ != nullptr; }

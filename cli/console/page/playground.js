@@ -52,7 +52,7 @@ class Side {
 }
 
 const modelChoices = ({ adapters, models }) => [
-  ...adapters.filter((one) => !one.has_head).map(({ run, task, model, adapter }) => ({ name: `trained in ${run}`, run, task, model, adapter })),
+  ...adapters.filter((one) => !one.has_head).map(({ run, task, adapter }) => ({ name: `trained in ${run}`, run, task, model: "", adapter })),
   ...models.map((model) => ({ name: model === "data/model" ? "the shipped model" : model, model, adapter: "" }))];
 
 export async function showPlayground(content, run = "") {

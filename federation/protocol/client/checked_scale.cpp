@@ -71,7 +71,7 @@ Result<Matrix> EncryptedOracle::scaled_product(const TileKind& kind, ConstMatrix
 
 Result<Matrix> EncryptedOracle::checked_product(const TileKind& kind, ConstMatrixView x) {
   const std::size_t capacity = options_.capacity_tokens, width = options_.tile_tokens;
-  const std::size_t tokens = std::max(capacity, x.cols());
+  const std::size_t tokens = covered_tokens(x.cols());
   wrapped_.assign(tokens + width, 0);
   gain_ = gains_[gain_index(kind)];
   Result<Matrix> y = product(kind, x);

@@ -1,6 +1,7 @@
 #include "federation/protocol/client/encrypted_oracle.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <deque>
 #include <optional>
 
@@ -120,6 +121,15 @@ std::size_t EncryptedOracle::tile_width(const TileKind& kind) const {
                               setup_->params(kind.direction).wire().download_bits);
 }
 
+bool EncryptedOracle::has_fixed_capacity() const {
+  return options_.capacity_tokens != 0 && options_.capacity_tokens != rounded_capacity;
+}
+
+std::size_t EncryptedOracle::covered_tokens(std::size_t tokens) const {
+  if (options_.capacity_tokens == rounded_capacity) return std::bit_ceil(tokens);
+  return std::max(options_.capacity_tokens, tokens);
+}
+
 Status EncryptedOracle::run_unpadded(const std::function<Status()>& work) {
   // The padding must come back even if `work` throws.
   struct CapacityGuard {
@@ -134,14 +144,14 @@ Status EncryptedOracle::run_unpadded(const std::function<Status()>& work) {
 /// From tile `done`, which counts those that were taken.
 Status EncryptedOracle::run_tiles_once(const TileKind& kind, ConstMatrixView x, std::size_t& done,
                                        const TileTaker& take) {
-  const bool constant = options_.capacity_tokens != 0;
+  const bool constant = has_fixed_capacity();
   const std::size_t width = tile_width(kind);
-  const std::size_t covered = constant ? options_.capacity_tokens : x.cols();
+  const std::size_t covered = covered_tokens(x.cols());
   const std::size_t tiles = (covered + width - 1) / width;
   // A few tokens at a time come again and again, as when text is generated; other partial tiles are
   // of any size, and pads for them would hardly ever fit.
-  const bool few = !constant && x.cols() <= std::min(most_few_tokens, width);
-  padded_tokens_ = few ? x.cols() : width;
+  const bool few = !constant && covered <= std::min(most_few_tokens, width);
+  padded_tokens_ = few ? covered : width;
   if (!setup_->product(kind).has_hints()) padded_tokens_ = 0;  // pads would need its hints
   if (pads_ && padded_tokens_ != 0)
     pads_->begin({kind.site, kind.direction, tiles, padded_tokens_});
@@ -154,7 +164,7 @@ Status EncryptedOracle::run_tiles_once(const TileKind& kind, ConstMatrixView x, 
     return Ok{};
   };
   for (std::size_t tile = done; tile < tiles; ++tile) {
-    const std::size_t rest = std::min(width, x.cols() - std::min(tile * width, x.cols()));
+    const std::size_t rest = std::min(width, covered - tile * width);
     Matrix store;
     const ConstMatrixView columns = padded_columns(x, tile * width, constant ? width : rest, store);
     HIPPOCRYPT_TRY(PendingTile started, start_tile(kind, columns));

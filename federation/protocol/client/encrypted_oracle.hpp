@@ -14,6 +14,7 @@
 // (docs/explanation/threat-model.md). A server that has been caught once is sent nothing more.
 
 #include <functional>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -45,10 +46,13 @@ class EncryptedOracle final : public model::LinearOracle {
   /// How often one product may find that the server has replaced its masks.
   static constexpr int max_refreshes = 2;
 
+  /// With this capacity, each call has room for the power of two at or above its tokens.
+  static constexpr std::size_t rounded_capacity = std::numeric_limits<std::size_t>::max();
+
   struct Options {
     /// Every call (one of forward_blocks() too) sends ceil(capacity_tokens / tile_tokens) full
     /// tiles. 0: as many tiles as the input needs, the last one partial. That shows the number of
-    /// tokens: only for what is not private.
+    /// tokens: only for what is not private. See also rounded_capacity.
     std::size_t capacity_tokens = 0;
     /// 1 to the parameters' ring dimension. A product whose answer would not fit a message uses
     /// the most that do.
@@ -162,6 +166,9 @@ class EncryptedOracle final : public model::LinearOracle {
   Status run_tiles_once(const TileKind& kind, ConstMatrixView x, std::size_t& done,
                         const TileTaker& take);
   std::size_t tile_width(const TileKind& kind) const;
+  bool has_fixed_capacity() const;
+  /// Returns the tokens with their padding, before a fixed capacity fills the last tile.
+  std::size_t covered_tokens(std::size_t tokens) const;
   Result<PendingTile> start_tile(const TileKind& kind, ConstMatrixView x);
   Result<crypto::TileOpener> encrypt_packed(const TileKind& kind, ConstMatrixView x,
                                             FrameInPlace& frame, crypto::RoughCheck* check);

@@ -85,7 +85,7 @@ Status EncryptedOracle::call(const TileKind& kind, ConstMatrixView x, const Send
   const float limit = is_whole_ ? FiniteInput::safe_limit : std::numeric_limits<float>::infinity();
   const FiniteInput input{x, scale, options_.threads, limit};
   if (!is_whole_) HIPPOCRYPT_TRY_VOID(input.check());
-  if (spot_checks_) spot_checks_->begin(options_.capacity_tokens != 0 || is_calibrating_);
+  if (spot_checks_) spot_checks_->begin(has_fixed_capacity() || is_calibrating_);
   Status status = send(input);
   if (status && spot_checks_) status = spot_checks_->ask();
   if (status && listener_)
