@@ -87,8 +87,8 @@ const char* const deidentify_limits =
     "Recall on synthetic notes over-estimates recall on real ones, by 20 points or more where\n"
     "tools like this were tested independently. Biometric identifiers and images (P, Q) are found\n"
     "only where text refers to them. A rare disease and a small town can identify a patient\n"
-    "without any of the 18 identifiers. Only text, prompt, completion, messages and the other\n"
-    "parts of a chat record are searched, and what --fields names; other fields stay as they are.\n"
+    "without any of the 18 identifiers. Fields other than texts lose names, dates, addresses\n"
+    "and contact details. IDs and labels are searched only if --fields names them.\n"
     "This assists Safe Harbor (45 CFR 164.514(b)(2)); it does not make text compliant.";
 
 void add_deidentify(CLI::App& app, int& exit_code) {
@@ -111,12 +111,14 @@ void add_deidentify(CLI::App& app, int& exit_code) {
                      "without its text");
   command
       .add_option("--fields", flags.fields,
-                  "Other fields of JSON Lines to search, such as author,ward; separated by commas")
+                  "Other fields of JSON Lines to search for every kind of identifier, such as "
+                  "author,ward; separated by commas")
       ->delimiter(',')
       ->type_name("NAME,...");
   command.add_flag("--strict", flags.strict,
                    "Also mask runs of five digits and @ that no rule explains");
-  command.add_flag("--day-first", flags.day_first, "Read dates day first: 3/4 is 3 April");
+  command.add_flag("--day-first", flags.day_first,
+                   "Read the dates of English notes day first: 3/4 is 3 April");
   command.add_flag("--json", flags.json, "Print the summary (or the evaluation) as JSON");
   command.add_flag(
       "--evaluate", flags.evaluate,

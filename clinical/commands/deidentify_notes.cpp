@@ -44,12 +44,8 @@ Result<privacy::ReplaceOptions> options_of(const DeidentifyFlags& flags) {
   return options;
 }
 
-/// Says which fields still hold names, and what to do.
-void warn_of_names(std::set<std::string> fields) {
-  if (fields.erase(patient_field) > 0) {
-    print_notice(
-        Notice::warning("names_left", "patient_id holds names; put numbers in their place"));
-  }
+/// Says which labels or annotations seem to hold names, and what to do.
+void warn_of_names(const std::set<std::string>& fields) {
   if (fields.empty()) return;
   print_notice(Notice::warning(
       "names_left", fmt::format("{} {} names and {} not searched; to mask them, add --fields {}",
@@ -67,11 +63,6 @@ void warn_of_language(const privacy::ReplaceOptions& options, privacy::LanguageC
     print_notice(Notice::warning(
         "names_left", "the neutral rules find no names or places; add a model with --run NAME"));
   }
-  if (!warning || options.mode != privacy::Replacement::surrogate || options.day_first) return;
-  print_notice(Notice::warning(
-      "date_order",
-      "dates such as 3/4/2021 were shifted as if the month came first, although the notes do not "
-      "seem to be in English; if the day comes first, add --day-first"));
 }
 
 void print_changes(const DeidentifyTotals& totals) {
@@ -167,7 +158,7 @@ Status deidentify_notes(const DeidentifyFlags& flags) {
   const DeidentifyJob job{flags.input, flags.input == "-" ? &std::cin : nullptr,
                           options,     flags.fields,
                           write,       flags.reading,
-                          origins};
+                          origins,     flags.rule_set.empty() && !options.finders.model};
   HIPPOCRYPT_TRY(const DeidentifyTotals totals, deidentify_shown(job));
   if (!out.status()) return out.status();
   if (report && !report->status()) return report->status();

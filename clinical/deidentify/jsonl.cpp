@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <set>
 
 #include "base/json_nesting.hpp"
@@ -72,9 +73,6 @@ constexpr std::string_view text_fields[] = {"text", "prompt", "completion"};
 /// These are searched too, but make no note by themselves.
 constexpr std::string_view chat_fields[] = {"system",      "system_prompt", "history",
                                             "instruction", "input",         "output"};
-/// Annotation tools keep offsets in these.
-constexpr std::string_view offset_fields[] = {"spans",  "entities",    "label",
-                                              "labels", "annotations", "tokens"};
 
 /// The strings of a field that are no texts of the note: of messages, all but role and content.
 Status visit_other_strings(const std::string& name, Json& value, const Visit& visit) {
@@ -140,12 +138,22 @@ std::string patient_of(const Json& note) {
   return id->is_number() ? id->dump() : id->is_string() ? id->get<std::string>() : std::string{};
 }
 
-/// The fields besides the texts and `more_fields` in which a name stands.
-std::vector<std::string> fields_with_names(Json& note, std::span<const std::string> more_fields) {
+/// Returns whether a field holds what a model should learn, so that masking could destroy it.
+bool is_annotation(std::string_view name) {
+  return is_one_of(offset_fields, name) || name == "links" || name == "relations" ||
+         name == "speciality";
+}
+
+bool is_id_field(std::string_view name, const IdFieldTest& is_id) {
+  return name == "patient_id" || name == "note_id" || (is_id && is_id(name));
+}
+
+/// Returns the fields of this sort that are not searched, and in which a name stands.
+std::vector<std::string> fields_with_names(Json& note, std::span<const std::string> more_fields,
+                                           const IdFieldTest& is_of_sort) {
   std::vector<std::string> found;
   for (auto& [name, value] : note.items()) {
-    if (is_among(more_fields, name) || repeats_completion(note, name) ||
-        name == notes::origin_field)
+    if (!is_of_sort(name) || is_among(more_fields, name) || repeats_completion(note, name))
       continue;
     bool has_name = false;
     const Status ignored = visit_other_strings(
@@ -162,22 +170,15 @@ std::vector<std::string> fields_with_names(Json& note, std::span<const std::stri
   return found;
 }
 
-bool holds_number(const Json& value) {
-  return value.is_structured() ? std::any_of(value.begin(), value.end(), holds_number)
-                               : value.is_number();
-}
-
-/// Returns the names of lists such as [[14, 23, "Drug"]].
-std::vector<std::string> fields_with_offsets(const Json& note) {
-  std::vector<std::string> names;
-  for (const std::string_view offset_field : offset_fields) {
-    const std::string name{offset_field};
-    const auto field = note.find(name);
-    if (field == note.end() || !field->is_array() || field->empty()) continue;
-    if (!field->front().is_structured() || !holds_number(*field)) continue;
-    names.push_back(name);
-  }
-  return names;
+Status check_ids(Json& note, std::span<const std::string> more_fields, const IdFieldTest& is_id) {
+  const auto named = fields_with_names(
+      note, more_fields, [&is_id](std::string_view name) { return is_id_field(name, is_id); });
+  if (named.empty()) return {};
+  const std::string field = shown(named.front());
+  return Error{
+      Errc::invalid_config,
+      fmt::format("{} holds a name, but IDs are not masked; put numbers in their place, or add {}",
+                  field, field == "patient_id" ? "--patient none" : "--fields " + field)};
 }
 
 /// Makes offsets into a cue and its text offsets into the text.
@@ -269,8 +270,6 @@ void mark_quoted_facts(const Json& note, LineTexts& all) {
 /// Visits the values that for_each_text leaves out, but for those that place the note.
 Status for_each_other_value(Json& note, const LineTexts& searched, const IdFieldTest& is_id,
                             const Visit& visit) {
-  static constexpr std::string_view placing_fields[] = {"patient_id", "note_id", "split",
-                                                        notes::origin_field};
   std::set<const Json*> visited;
   for (const LineTexts::Place& place : searched.places) visited.insert(place.value);
   const Visit once = [&](const std::string& name, Json& value, std::string_view cue) {
@@ -282,9 +281,24 @@ Status for_each_other_value(Json& note, const LineTexts& searched, const IdField
     return value.is_number() ? Status{} : once(name, value, cue);
   };
   for (auto& [name, value] : note.items()) {
-    if (is_one_of(placing_fields, name) || (is_id && is_id(name))) continue;
+    if (name == "split" || name == notes::origin_field || is_id_field(name, is_id)) continue;
     HIPPOCRYPT_TRY_VOID(
         visit_parts(name, value, name, name == "links" || name == "relations" ? texts_once : once));
+  }
+  return {};
+}
+
+/// Lets other values be searched if the rules find an identifier in them that no code resembles.
+Status search_personal_values(LineTexts& all) {
+  using enum Category;
+  static constexpr Category personal[] = {name, location, date, phone, fax, email, ssn};
+  for (auto [place, text] : std::views::zip(all.places, all.texts)) {
+    const auto field = std::string_view{place.name}.substr(0, place.name.find('.'));
+    if (text.is_searched || !place.value->is_string() || is_annotation(field)) continue;
+    HIPPOCRYPT_TRY(const Finding finding, find_identifiers(text.text));
+    text.is_searched = std::ranges::any_of(finding.spans, [&place](const Span& span) {
+      return span.end > place.cue_size && std::ranges::contains(personal, span.category);
+    });
   }
   return {};
 }
@@ -331,6 +345,8 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
   LineTexts all;
   HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, all.collector(true, prepare)));
   HIPPOCRYPT_TRY_VOID(for_each_other_value(note, all, is_id, all.collector(false, {})));
+  HIPPOCRYPT_TRY_VOID(check_ids(note, more_fields, is_id));
+  HIPPOCRYPT_TRY_VOID(search_personal_values(all));
   mark_quoted_facts(note, all);
   const std::vector<std::string> with_offsets = fields_with_offsets(note);
   const Json before = with_offsets.empty() ? Json{} : note;
@@ -357,7 +373,7 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
       result.removed.push_back(name);
   }
   for (const std::string& name : result.removed) note.erase(name);
-  result.named = fields_with_names(note, more_fields);
+  result.named = fields_with_names(note, more_fields, is_annotation);
   result.line = print(note);
   result.report = print({{"line", number}, {"fields", fields}});
   return result;

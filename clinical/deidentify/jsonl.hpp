@@ -1,7 +1,7 @@
 #pragma once
 // One line of a JSON Lines file of notes: the fields that hold text are de-identified, and others
-// that the caller names; the rest only lose what is masked in these, and are reported if they hold
-// a name.
+// that the caller names; the rest lose what is masked in these, and any names, dates, addresses and
+// contact details. IDs and labels are only checked for names.
 
 #include <cstdint>
 #include <functional>
@@ -21,7 +21,7 @@ struct LineResult {
   std::string line;    ///< without a line break
   std::string report;  ///< a JSON object: spans and residuals by field, without any of the text
   std::vector<std::string> searched;  ///< those of `more_fields` that the line has
-  std::vector<std::string> named;     ///< fields that were not searched and hold a name
+  std::vector<std::string> named;     ///< labels and annotations that seem to hold a name
   std::vector<std::string> removed;   ///< fields with offsets into a text that has changed
 };
 
@@ -36,7 +36,7 @@ using IdFieldTest = std::function<bool(std::string_view name)>;
 /// of them but "text" may be a list or an object. The patient is "patient_id" (missing: a patient
 /// without name, who is the same for all such lines). `number` stands in the report. Errors:
 /// malformed (no JSON object, nested deeper than max_json_depth, no such field, a field of another
-/// type), limit_exceeded, those of `prepare`.
+/// type), invalid_config (an ID holds a name), limit_exceeded, those of `prepare`.
 Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
                                    const TextVisitor& replace,
                                    std::span<const std::string> more_fields = {},

@@ -11,6 +11,11 @@ namespace {
 
 using SpanJson = nlohmann::ordered_json;
 
+bool holds_number(const SpanJson& value) {
+  return value.is_structured() ? std::any_of(value.begin(), value.end(), holds_number)
+                               : value.is_number();
+}
+
 /// Returns the span's start and end, or nulls.
 std::pair<SpanJson*, SpanJson*> ends_of_span(SpanJson& span) {
   if (span.is_array() && span.size() > 2) return {&span[0], &span[1]};
@@ -41,6 +46,18 @@ void restate_facts(const SpanJson& before, const MaskedValues& values, SpanJson&
 }
 
 }  // namespace
+
+std::vector<std::string> fields_with_offsets(const SpanJson& note) {
+  std::vector<std::string> names;
+  for (const std::string_view offset_field : offset_fields) {
+    const std::string name{offset_field};
+    const auto field = note.find(name);
+    if (field == note.end() || !field->is_array() || field->empty()) continue;
+    if (!field->front().is_structured() || !holds_number(*field)) continue;
+    names.push_back(name);
+  }
+  return names;
+}
 
 bool move_spans(const SpanJson& before, const std::string& name, std::string_view text,
                 const NoteText& masked, SpanJson& note) {

@@ -3,10 +3,19 @@
 
 #include <nlohmann/json.hpp>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "clinical/deidentify/replace.hpp"
 
 namespace hippocrypt::privacy {
+
+/// Annotation tools keep offsets in these.
+inline constexpr std::string_view offset_fields[] = {"spans",  "entities",    "label",
+                                                     "labels", "annotations", "tokens"};
+
+/// Returns the names of lists such as [[14, 23, "Drug"]].
+std::vector<std::string> fields_with_offsets(const nlohmann::ordered_json& note);
 
 /// Moves the spans in the field `name` of `note` to their places in `masked`, which was `text`.
 /// `before` is the line before masking. Quotations in the spans, and the facts of a completion,

@@ -171,7 +171,7 @@ std::string Deidentifier::replacement(Patient& patient, const Span& span, std::s
     const int year = year_in(value);
     if (year > 0 && latest - year >= 90) return "[DATE]";  // it would show an age over 89
     const std::string moved =
-        shift_date(value, surrogates.date_offset_days(), options_.day_first, *patient.language);
+        shift_date(value, surrogates.date_offset_days(), patient.is_day_first, *patient.language);
     return moved.empty() ? "[DATE]" : moved;
   }
   return surrogates.value(span.category, value);
@@ -228,7 +228,10 @@ Status Deidentifier::replace_note(const std::string& patient_id, std::span<NoteT
                                      one.is_quotation ? rules_alone : options_.finders}));
     latest = std::max(latest, latest_year(one.text, one.finding.spans));
   }
-  if (known->surrogates && !texts.empty()) known->language = &date_language_of(texts.front().text);
+  if (known->surrogates && !texts.empty()) {
+    known->language = &date_language_of(texts.front().text);
+    known->is_day_first = options_.day_first || shows_other_language(texts.front().text);
+  }
   const bool has_parts = texts.size() > 1;
   if (has_parts) add_quotations(texts, latest);
   for (NoteText& one : texts) {

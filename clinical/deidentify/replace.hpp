@@ -21,7 +21,7 @@ enum class Replacement : std::uint8_t {
 
 struct ReplaceOptions {
   Replacement mode = Replacement::tag;
-  bool day_first = false;
+  bool day_first = false;  ///< Notes in other languages than English are always read so.
   bool mask_residuals = false;
   /// Needed for surrogates.
   std::shared_ptr<const SecretBytes> key = {};
@@ -60,6 +60,7 @@ class Deidentifier {
     KnownNames names;
     std::unique_ptr<PatientSurrogates> surrogates;
     const Language* language = date_languages().data();  ///< of the current note
+    bool is_day_first = false;                           ///< likewise
   };
   Result<Patient*> patient(const std::string& patient_id);
   std::string replacement(Patient& patient, const Span& span, std::string_view value,

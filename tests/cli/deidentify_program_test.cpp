@@ -45,10 +45,10 @@ TEST_F(DeidentifyProgramTest, ReadsOtherFormatsAsNotes) {
   expect_failure(run("letter.txt"), 1, {"single texts belong into a folder"});
 }
 
-TEST_F(DeidentifyProgramTest, ReadsStandardInputOnce) {
+TEST_F(DeidentifyProgramTest, MasksStandardInputLikeAFile) {
   write("notes.jsonl", notes_);
   succeeded(run("- < notes.jsonl"));
-  EXPECT_THAT(read("out.txt"), HasSubstr("qorvath walks"));  // the name comes later
+  EXPECT_THAT(read("out.txt"), HasSubstr("[NAME] walks"));  // the name comes later
   EXPECT_THAT(read("out.txt"), HasSubstr("Patient: [NAME], MRN [MRN]"));
 }
 
@@ -98,14 +98,13 @@ TEST_F(DeidentifyProgramTest, MovesOffsetsOrSaysThatTheyAreRemoved) {
   EXPECT_THAT(masked.err, HasSubstr("warning: 1 notes lost the field"));
 }
 
-TEST_F(DeidentifyProgramTest, WarnsOfNamesInOtherFieldsAndMasksThem) {
-  write("notes.jsonl", R"({"patient_id":"Elin Qorvath","author":"Dr. Karen Hill","text":"Well."})"
-                       "\n");
-  const Outcome warned = succeeded(run("notes.jsonl"));
-  EXPECT_TRUE(contains_all(warned.err, {"warning: patient_id holds names", "--fields author"}));
-  succeeded(run("notes.jsonl --fields author"));
-  EXPECT_THAT(read("out.txt"), HasSubstr(R"("author":"Dr. [NAME]")"));
-  EXPECT_THAT(read("err.txt"), Not(HasSubstr("--fields")));
+TEST_F(DeidentifyProgramTest, MasksNamesInOtherFieldsAndRefusesThemInIds) {
+  write("named.jsonl", R"({"patient_id":"Elin Qorvath","text":"Well."})");
+  expect_failure(run("named.jsonl"), 2, {"named.jsonl:1: patient_id holds a name"});
+  write("notes.jsonl", R"({"note_id":"Dr. Ann Lee","author":"Dr. Karen Hill","text":"Well."})");
+  expect_failure(run("notes.jsonl"), 2, {"--fields note_id"});
+  succeeded(run("notes.jsonl --fields note_id"));
+  EXPECT_THAT(read("out.txt"), HasSubstr(R"("note_id":"Dr. [NAME]","author":"Dr. [NAME]")"));
   expect_failure(run("notes.jsonl --fields autor"), 2, {"--fields autor: no note has this field"});
   EXPECT_EQ(run("notes.jsonl --fields patient_id").exit_code, 2);
 }

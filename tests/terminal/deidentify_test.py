@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A head that was trained on Spanish notes masks their identifiers, where the English rules warn."""
+"""A head that was trained on Spanish notes masks their identifiers, which the English rules refuse."""
 
 import json
 import unittest
@@ -41,7 +41,8 @@ class DeidentifyTest(ProgramTest):
         self.assertNotIn("English", messages)
         lines, _ = self.masked("--run=run", "--category=oficio=keep", "--rule-set=none")
         self.assertEqual(lines, {"Acude [NAME] por fiebre; fue minero y tiene disnea desde el 2/03/2021."})
-        self.assertIn("--day-first", self.masked("--run=run", "--mode=surrogate", "--key=key")[1])
+        shifted = ("--run=run", "--mode=surrogate", "--key=key")
+        self.assertEqual(self.masked(*shifted)[0], self.masked(*shifted, "--day-first")[0])
         scores = json.loads(self.succeed("deidentify", "marked.jsonl", "--evaluate", "--run=run", "--json",
                                          "--rule-set=neutral"))
         words = scores["all"]["word_precision"]
@@ -58,8 +59,11 @@ class DeidentifyTest(ProgramTest):
         self.assertIn("names may stay", messages)
         self.assertIn("no kind 'drag'", self.refusal("deidentify", "long.jsonl", model, "--category=drag=keep"))
 
-    def test_the_english_rules_warn(self) -> None:
-        self.assertIn("1 note does not seem to be in English", self.masked()[1])
+    def test_the_english_rules_take_other_languages_only_on_request(self) -> None:
+        self.assertIn("long.jsonl:1: this note does not seem to be in English",
+                      self.refusal("deidentify", "long.jsonl", "--output=clean.jsonl"))
+        self.assertFalse((self.folder / "clean.jsonl").exists())
+        self.assertIn("1 note does not seem to be in English", self.masked("--rule-set=english")[1])
 
     def test_nothing_is_written_without_a_fit_model(self) -> None:
         for flag, cause in (("--run=missing", "missing"), ("--run=", "--run"), (f"--model={MODEL}", "not trained"),

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <functional>
@@ -63,48 +64,20 @@ Status for_each_note_line(std::istream& in, const std::string& name, const std::
   }
 }
 
-/// Reads a pipe whose first piece can be looked at beforehand.
-class PeekedPipe final : private std::streambuf, public std::istream {
- public:
-  /// `owned` may be null, or holds `pipe`.
-  PeekedPipe(std::istream& pipe, std::unique_ptr<std::istream> owned)
-      : std::istream{this}, pipe_{pipe}, owned_{std::move(owned)} {
-    peek();
-  }
-  std::string_view first_piece() const { return piece_; }
-
- private:
-  int underflow() override {
-    piece_.clear();
-    if (!notes::append_piece(pipe_, piece_)) {
-      if (pipe_.bad()) setstate(badbit);
-      return std::char_traits<char>::eof();
-    }
-    setg(piece_.data(), piece_.data(), piece_.data() + piece_.size());
-    return std::char_traits<char>::to_int_type(piece_.front());
-  }
-
-  std::istream& pipe_;
-  std::unique_ptr<std::istream> owned_;
-  std::string piece_;
-};
-
 /// Holds JSON Lines as they are, or notes that become the lines that write_notes would write.
 struct NoteLines {
   using Visit = std::function<Result<bool>(std::string_view line, std::uint64_t number)>;
 
   std::unique_ptr<std::istream> in;
-  bool is_lasting = true;             ///< can be read again; a pipe cannot
   notes::NoteFileReport report = {};  ///< counts the markup that was converted
-  std::string first_piece = {};       ///< of a pipe
   std::optional<notes::NoteStream> stream = {};
   bool drops_labels = false;
 
   /// Visits the lines from the first, as for_each_note_line does.
   Status for_each(const std::string& name, const std::atomic<bool>& stop, const Visit& visit) {
     if (!stream) {
-      if (is_lasting) in->clear();
-      if (is_lasting) in->seekg(0);
+      in->clear();
+      in->seekg(0);
       return for_each_note_line(*in, name, stop, visit);
     }
     std::uint64_t number = 0;
@@ -140,7 +113,7 @@ NoteLines as_lines(const DeidentifyJob& job, notes::NoteStream read, ProgressLis
                             notes::simplified(column) != "label" &&
                             notes::simplified(column) != "labels" &&
                             notes::rank_label_name(column) > 0;
-  return {nullptr, true, std::move(report), {}, std::move(read), drops_labels};
+  return {nullptr, std::move(report), std::move(read), drops_labels};
 }
 
 bool has_reading_options(notes::ReadOptions options) {
@@ -161,14 +134,23 @@ bool begins_own_lines(std::string_view first_piece) {
          notes::find_format(*file) == notes::NoteFormat::json_lines && notes::has_own_fields(*file);
 }
 
-/// A pipe is read once, so that its first piece says what it holds.
-Result<NoteLines> open_pipe(const DeidentifyJob& job, std::unique_ptr<PeekedPipe> pipe,
-                            ProgressListener& progress) {
-  if (!has_reading_options(job.reading) && begins_own_lines(pipe->first_piece())) {
-    std::string first{pipe->first_piece()};
-    return NoteLines{std::move(pipe), false, {}, std::move(first)};
+/// Keeps a pipe in memory, because a name that a later note reveals is masked in earlier ones too.
+Result<NoteLines> open_pipe(const DeidentifyJob& job, std::istream& pipe,
+                            ProgressListener& progress, const std::atomic<bool>& stop) {
+  constexpr std::size_t most_pipe_bytes = std::size_t{1} << 30;
+  std::string text;
+  notes::append_piece(pipe, text);
+  const bool has_own_lines = !has_reading_options(job.reading) && begins_own_lines(text);
+  while (!stop && notes::append_piece(pipe, text)) {
+    if (text.size() <= most_pipe_bytes) continue;
+    return Error{Errc::limit_exceeded,
+                 job.input + ": a pipe may hold at most 1 GiB; write it to a file, and name that"};
   }
-  HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*pipe, job.input, job.reading));
+  if (stop) return Error{Errc::cancelled, "interrupted"};
+  if (pipe.bad()) return Error{Errc::io, job.input + ": the input could not be read"};
+  auto kept = std::make_unique<std::istringstream>(std::move(text));
+  if (has_own_lines) return NoteLines{std::move(kept)};
+  HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*kept, job.input, job.reading));
   return as_lines(job, notes::NoteStream{std::move(read)}, progress);
 }
 
@@ -177,8 +159,7 @@ Result<NoteLines> open_pipe(const DeidentifyJob& job, std::unique_ptr<PeekedPipe
 Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progress,
                              const std::atomic<bool>& stop) {
   const std::string& path = job.input;
-  if (job.pipe != nullptr)
-    return open_pipe(job, std::make_unique<PeekedPipe>(*job.pipe, nullptr), progress);
+  if (job.pipe != nullptr) return open_pipe(job, *job.pipe, progress, stop);
   std::error_code failure;
   const bool is_pipe = std::filesystem::is_other(path, failure);
   const bool is_missing = !std::filesystem::exists(path, failure);
@@ -190,12 +171,19 @@ Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progres
   auto file = std::make_unique<std::ifstream>(path, std::ios::binary);
   if (!*file) return Error{Errc::not_found, path + ": cannot be opened"};
   if (!is_pipe) return NoteLines{std::move(file)};
-  std::istream& pipe = *file;
-  return open_pipe(job, std::make_unique<PeekedPipe>(pipe, std::move(file)), progress);
+  return open_pipe(job, *file, progress, stop);
 }
 
 privacy::TextPreparer markup_converter(notes::NoteFileReport& report) {
   return [&report](std::string& text) { return notes::convert_markup(text, report); };
+}
+
+Status check_english(std::span<const privacy::NoteText> texts) {
+  if (std::ranges::none_of(texts, privacy::shows_other_language, &privacy::NoteText::text))
+    return {};
+  return Error{Errc::invalid_config,
+               "this note does not seem to be in English, so the rules would miss its names; add a "
+               "trained model with --run NAME, or accept that with --rule-set english"};
 }
 
 /// Shows all notes to the visitor, and returns their number.
@@ -204,9 +192,12 @@ Result<std::uint64_t> preview_lines(const DeidentifyJob& job, NoteLines& lines,
                                     const std::atomic<bool>& stop) {
   notes::NoteFileReport uncounted;  // The last reading converts the same texts.
   std::uint64_t count = 0;
+  const auto check = [&](const std::string& patient, std::span<privacy::NoteText> texts) -> Status {
+    if (job.needs_english) HIPPOCRYPT_TRY_VOID(check_english(texts));
+    return visitor(patient, texts);
+  };
   const auto show = [&](std::string_view line, std::uint64_t) -> Result<bool> {
-    HIPPOCRYPT_TRY_VOID(
-        privacy::learn_line(line, visitor, job.fields, markup_converter(uncounted)));
+    HIPPOCRYPT_TRY_VOID(privacy::learn_line(line, check, job.fields, markup_converter(uncounted)));
     ++count;
     progress.advance_tokens(1, 0);
     return true;
@@ -230,7 +221,6 @@ Result<KnownAccount> account_of_input(const DeidentifyJob& job, NoteLines& lines
   HIPPOCRYPT_TRY(KnownAccount account, privacy::NotesMarker::read(job.input));
   const auto home = federation::ledger_home({});
   if (account || !home || privacy::account_names(*home).empty()) return account;
-  if (!lines.is_lasting) return account_of_piece(lines.first_piece);
   constexpr std::size_t piece_bytes = std::size_t{16} << 20;
   std::string piece;
   const auto gather = [&](std::string_view line, std::uint64_t) -> Result<bool> {
@@ -298,9 +288,7 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
     };
     return lines.for_each(job.input, stop, replace_one);
   };
-  HIPPOCRYPT_TRY(totals.identifiers,
-                 privacy::deidentify_texts(
-                     job.replace, lines.is_lasting ? learn : privacy::TextTraversal{}, replace));
+  HIPPOCRYPT_TRY(totals.identifiers, privacy::deidentify_texts(job.replace, learn, replace));
   if (expected > 0 && totals.notes == expected) progress.end(fmt::format("{} lines", expected));
   totals.from_rtf = lines.report.count_of(notes::rtf_finding.key);
   totals.from_html = lines.report.count_of(notes::html_finding.key);

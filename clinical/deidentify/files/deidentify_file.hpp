@@ -28,22 +28,23 @@ struct DeidentifyJob {
   /// With any of these set, JSON Lines too are read as notes, and lose their other fields.
   notes::ReadOptions reading = {};
   notes::OriginMarks origins = {};  ///< Every note gets these, and the mark of its account.
+  bool needs_english = false;  ///< A note in another language is refused before any is written.
 };
 
 struct DeidentifyTotals {
   std::uint64_t notes = 0;
   privacy::IdentifierCounts identifiers;
   std::set<std::string> searched;             ///< those of the job's fields that a note has
-  std::set<std::string> named;                ///< fields that were not searched and hold names
+  std::set<std::string> named;                ///< labels and annotations that seem to hold names
   std::uint64_t from_rtf = 0, from_html = 0;  ///< texts that were converted
   std::set<std::string> removed;              ///< fields with offsets, where the text has changed
   std::uint64_t without_offsets = 0;          ///< notes that lost such a field
   std::optional<privacy::NotesMarker> account = {};  ///< that the notes belong to
 };
 
-/// A regular file is read twice, first for the names of each patient; a pipe of JSON Lines once.
+/// The notes are read twice, first for the names of each patient, so a pipe is kept in memory.
 /// Errors: those of read_notes and of the lines, with file and line; invalid_config (markup is
-/// to be kept), not_found, io, cancelled.
+/// to be kept, another language), limit_exceeded (a pipe), not_found, io, cancelled.
 Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListener& progress,
                                          const std::atomic<bool>& stop);
 

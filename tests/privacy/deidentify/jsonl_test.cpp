@@ -82,27 +82,28 @@ TEST_F(JsonlTest, OffsetsThatCannotMoveAreRemoved) {
   }
 }
 
-TEST_F(JsonlTest, SearchesOtherFieldsOnRequestAndReportsThoseWithNames) {
+TEST_F(JsonlTest, OtherFieldsLoseNamesAndDatesButKeepCodes) {
   const std::string line =
-      R"({"patient_id":7,"author":"Dr. Karen Hill","ward":"B2","by":{"rn":["Ann Lee"]},"text":""})";
+      R"({"author":"Dr. Karen Hill","by":{"rn":["Ann Lee"]},"dob":"1950-03-04",)"
+      R"("code":"44054006","label":"Dr. Bob Stone","text":""})";
   const auto plain = deidentify_line(line, 1, tags).value();
-  EXPECT_THAT(plain.named, testing::ElementsAre("author", "by"));
-  EXPECT_EQ(plain.line, line);
-  const std::vector<std::string> more{"author", "by", "room"};
+  EXPECT_EQ(plain.line, R"({"author":"Dr. [NAME]","by":{"rn":["[NAME]"]},"dob":"[DATE 1950]",)"
+                        R"("code":"44054006","label":"Dr. Bob Stone","text":""})");
+  EXPECT_THAT(plain.named, testing::ElementsAre("label"));
+  const std::vector<std::string> more{"label", "room"};
   const auto searched = deidentify_line(line, 1, tags, more).value();
   EXPECT_THAT(searched.named, testing::IsEmpty());
-  EXPECT_THAT(searched.searched, testing::ElementsAre("author", "by"));
-  EXPECT_THAT(searched.line,
-              HasSubstr(R"("author":"Dr. [NAME]","ward":"B2","by":{"rn":["[NAME]"]})"));
+  EXPECT_THAT(searched.searched, testing::ElementsAre("label"));
+  EXPECT_THAT(searched.line, HasSubstr(R"("label":"Dr. [NAME]")"));
 }
 
-TEST_F(JsonlTest, WhatMessagesHoldBesidesTheirContentIsReportedAndSearchedOnRequest) {
+TEST_F(JsonlTest, WhatMessagesHoldBesidesTheirContentLosesItsNames) {
   const std::vector<std::string> more{"messages"};
   for (const std::string line :
        {R"({"messages":[{"role":"user","name":"Dr. Karen Hill","content":"Well."}]})",
         R"({"text":"Well.","messages":"Dr. Karen Hill"})"}) {
     deidentifier = Deidentifier{{}};
-    EXPECT_THAT(deidentify_line(line, 1, tags)->named, testing::ElementsAre("messages")) << line;
+    EXPECT_THAT(deidentify_line(line, 1, tags)->line, HasSubstr("Dr. [NAME]")) << line;
     EXPECT_THAT(deidentify_line(line, 1, tags, more)->line, HasSubstr("Dr. [NAME]")) << line;
   }
 }
