@@ -134,9 +134,11 @@ class Classify(ProgramTest):
         output, errors = self.start("classify", "notes.csv", *ZERO_SHOT).communicate()
         self.assertEqual([bool(row["label"]) for row in csv.DictReader(io.StringIO(output))], [True, False, True, True])
         self.assertIn("4 notes, 3 windows; 1 notes without text; 1 notes without a patient", errors)
-        output, errors = self.start("classify", "notes.csv", *ZERO_SHOT, "--per", "patient").communicate()
+        self.assertRegex(self.refusal("classify", "notes.csv", *ZERO_SHOT, "--per", "patient"),
+                         "1 of 4 notes name no patient.*--per note")
+        self.write([(1, "A cough."), (2, " "), (1, "No change.")])
+        output = self.succeed("classify", "notes.csv", *ZERO_SHOT, "--per", "patient")
         self.assertEqual([line.split(",")[0] for line in output.splitlines()], ["patient", "1", "2"])
-        self.assertRegex(errors, r"warning: notes without a patient .*\(1\).*--per note")
         self.write([("A cough.",)], "text")
         self.assertIn("--patient", self.refusal("classify", "notes.csv", *ZERO_SHOT, "--per", "patient"))
 

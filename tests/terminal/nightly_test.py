@@ -38,6 +38,8 @@ class NightlyTest(ProgramTest):
         self.export((6, "Angina."), (9, ""), (8, "No stroke."), (7, "Chest pain."))
         self.assertEqual(self.night(), ({4: 6, 5: 8}, [9, 8]))
         self.export()
+        self.assertIn("two earlier jobs", self.refusal(*JOB))
+        (self.folder / "rows.csv.previous").unlink()
         self.assertEqual(self.night(), ({}, []))
         self.export((7, "Chest pain."))
         self.assertEqual(self.night(), ({}, []))
@@ -47,6 +49,7 @@ class NightlyTest(ProgramTest):
         self.assertNotIn(system, self.succeed(*CLASSIFY[:3], "--labels=lung,skin", *FAST, "note.csv", "--format=omop"))
         self.assertEqual(self.night("--window=9"), ({6: 7}, [7]))
         self.assertIn("3 notes that are not in this export", self.said)
+        (self.folder / "rows.csv.previous").unlink()
         self.succeed(*JOB[:2], SOURCE / "data/extraction/model", *JOB[3:], "--window=9")
         self.assertNotEqual(self.rows()[0]["nlp_system"], self.rows("rows.replaced.csv")[0]["nlp_system"])
 
@@ -57,9 +60,13 @@ class NightlyTest(ProgramTest):
         (self.folder / "rows.replaced.csv").rmdir()
         waiting = STATE_1.replace('"partial":""', '"partial":"rows.csv.partial"')
         (self.folder / "job.state.next").write_text(waiting)
+        unfinished = (self.folder / "rows.csv.partial").read_text()
+        self.export((8, "Stroke."))
+        self.assertIn("repeat the earlier command", self.refusal(*JOB))
+        self.assertEqual((self.folder / "rows.csv.partial").read_text(), unfinished)
+        self.export((7, "Chest pain at rest."))  # Beginning again on the same notes loses nothing.
+        self.assertEqual(self.night(), ({1: 7}, []))
         self.export((8, "Stroke."), (7, "Chest pain."))
-        self.assertEqual(self.night(), ({1: 8, 2: 7}, []))
-        self.assertIn("was discarded", self.said)
         (self.folder / "job.state.next").write_text(waiting)  # This time, its table has been finished.
         self.assertEqual(json.loads((self.folder / "job.state").read_text().split()[0])["partial"], "rows.csv.partial")
         (self.folder / "rows.csv").unlink()

@@ -100,6 +100,7 @@ ChangedNotes::ChangedNotes(JobState& state, const TableFormat& format, JobMethod
 
 bool ChangedNotes::add(const notes::Note& note, std::int64_t revision) {
   ProcessedNote now{job_note_key(note, is_omop_), content_of_note(note, revision), method_};
+  export_ = Sha256{}.add_field(export_).add_field(now.key).finish();
   ProcessedNote* const earlier = state_.find(now.key);
   if (revision != 0) {
     seen_.insert(earlier);

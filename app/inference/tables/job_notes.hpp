@@ -45,6 +45,8 @@ class ChangedNotes {
   bool add_stored(const notes::Note& note, std::int64_t revision);
   /// Identifies the decisions about the notes that must be processed; empty without any.
   std::string decisions_digest() const;
+  /// Identifies the IDs of all notes so far, whether those have changed or not.
+  std::string export_digest() const { return to_hex(export_); }
   /// Reports the counts, and returns the table of the notes whose earlier rows are replaced.
   std::string finish(ProgressListener& progress);
 
@@ -56,6 +58,7 @@ class ChangedNotes {
   std::string replaced_;
   TableCounts counts_;
   std::string revisions_;
+  Hash256 export_{};
   std::unordered_set<const ProcessedNote*> seen_, outdated_;
 };
 

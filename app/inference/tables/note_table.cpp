@@ -58,6 +58,7 @@ struct NoteTableWriter {
   std::optional<Notice> of_markup = {};
   std::uint64_t first_id = options.first_id;
   std::optional<JobState> state = {};
+  std::string scope = {};      ///< identifies the export of a job with a state
   std::string companion = {};  ///< the content for companion_path
   std::unique_ptr<ResumableFile> out = {};
 
@@ -122,6 +123,12 @@ struct NoteTableWriter {
           "the last job was killed as it finished, and its table is gone; unless that was loaded, "
           "delete this job's rows from the database and name a new --state"));
     }
+    if (has_earlier_table() && is_there(options.out + ".previous")) {
+      return Error{Errc::mismatch,
+                   fmt::format("{0}.previous and {0} hold the rows of two earlier jobs, which are "
+                               "not written again; load them in this order, and remove them",
+                               options.out)};
+    }
     first_id = std::max(first_id, opened.next_id);
     state.emplace(std::move(opened));
     return {};
@@ -160,12 +167,15 @@ struct NoteTableWriter {
       return true;
     };
     HIPPOCRYPT_TRY_VOID(chosen.survey(choose));
+    if (changes) scope = changes->export_digest();
     if (changes && triage) HIPPOCRYPT_TRY_VOID(add_decided_notes(*triage, *changes));
     if (changes) companion = changes->finish(progress);
     items = chosen.items();
-    if (!is_per_patient() || items > 0 || chosen.notes == 0) return {};
+    if (!is_per_patient() || chosen.without_patient == 0) return {};
     return Error{Errc::invalid_config,
-                 "no note names its patient; name that column with --patient, or use --per note"};
+                 fmt::format("{} of {} notes name no patient, and would be in no row; fill in that "
+                             "column and name it with --patient, or use --per note",
+                             chosen.without_patient, chosen.notes)};
   }
 
   Status open_file(const std::string& model) {
@@ -181,13 +191,7 @@ struct NoteTableWriter {
                                               {"other options", to_hex(sha256(as_bytes(all)))}},
                                              {options.input, options.reading.label_file},
                                              options.restart,
-                                             state.has_value()}));
-    if (!out->has_restarted()) return {};
-    progress.note(
-        Notice::warning("job_restarted",
-                        "an unfinished table of other notes, decisions, options or weights was "
-                        "discarded; if this export lacks "
-                        "the notes of that job, run the job on those too"));
+                                             scope}));
     return {};
   }
 
@@ -267,12 +271,17 @@ struct NoteTableWriter {
     return in.peek() != std::ifstream::traits_type::eof();
   }
 
+  bool has_earlier_table() const {
+    return is_there(options.out) &&
+           (has_records(options.out) || has_records(companion_path(options)));
+  }
+
   /// An earlier table must never stand beside the list of what a later one replaces. It may not
   /// have been loaded, and the state will not give its rows again.
   Status move_earlier_table() const {
     if (!is_there(options.out)) return {};
     const std::string replaced = companion_path(options).string();
-    const bool is_kept = has_records(options.out) || has_records(replaced);
+    const bool is_kept = has_earlier_table();
     for (const std::string& path : {options.out, replaced}) {
       std::error_code failure;
       std::filesystem::remove(is_kept ? path + ".previous" : path, failure);
@@ -308,16 +317,6 @@ struct NoteTableWriter {
     return state->commit(*out);
   }
 };
-
-Status check_suggestions(const TableFormat& format, const Pipeline& pipeline) {
-  const char* refusal = table_kind(pipeline).layout_refusal;
-  if (refusal != nullptr && !format.layout.empty()) return Error{Errc::invalid_config, refusal};
-  const task::TaskConfig& task = pipeline.task();
-  if (!format.is_for_annotators() || !task.kinds.empty() || !task.labels.empty()) return {};
-  return Error{Errc::invalid_config,
-               "this model finds no mentions to suggest; use one that does, and name this one with "
-               "--assertion"};
-}
 
 /// Suggestions, chosen notes and answers with kept columns may be trained on, so they name their
 /// models and keep their marks. Other tables say only whether a model without noise has touched
@@ -361,17 +360,12 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   if (!print) {
     Status opened = table.open_file(model);
     // Earlier releases began their tables without these columns.
-    for (const char* column : {"new_words", notes::origin_field, "assertion"}) {
+    for (const char* column : {"new_words", "assertion"}) {
       if (!opened && opened.error().code == Errc::mismatch && options.state.empty() &&
           table.lines.remove_column(column))
         opened = table.open_file(model);
     }
     HIPPOCRYPT_TRY_VOID(opened);
-    if (table.lines.origins() != origins) {
-      progress.note(Notice::warning("marks_dropped",
-                                    "an earlier release began this table without the model's mark; "
-                                    "give --restart if anybody may train on it"));
-    }
   }
   for (const Notice& warning :
        table_warnings(options, format, input.report(), table.chosen.without_patient, pipeline))

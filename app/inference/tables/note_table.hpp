@@ -43,7 +43,8 @@ using PrintTable = std::function<Result<bool>(const std::string& lines)>;
 /// of `progress`. Returns the counts of all items, with their number as "items", or none at all if
 /// the reader of a pipe has had enough. Errors: those of Pipeline::run; cancelled; io; unavailable
 /// (another command writes this table); mismatch (the unfinished table has other notes, another
-/// model or other options); those of JobState, NoteIdCheck and the input.
+/// model or other options; two earlier tables of a job are still there); those of JobState,
+/// NoteIdCheck and the input.
 Result<TableCounts> write_note_table(const TableOptions& options, const notes::NoteStream& input,
                                      const Pipeline& pipeline, const PrintTable& print,
                                      ProgressListener& progress, const std::atomic<bool>& stop);

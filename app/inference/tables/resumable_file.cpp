@@ -155,8 +155,7 @@ Status ResumableFile::resume(const Options& options) {
     replay(log);
     for (const auto& [what, digest] : options.sources) {
       if (counts_.empty() || header["sources"][what] == digest) continue;
-      if (options.restarts_if_changed) {
-        has_restarted_ = true;
+      if (!options.scope.empty() && header["scope"] == options.scope) {
         log_end_ = partial_end_ = 0;
         counts_.clear();
         break;
@@ -172,8 +171,10 @@ Status ResumableFile::resume(const Options& options) {
     return table_file_error(partial_path_, "shorten");
   }
   if (log_end_ > 0) return {};
-  const nlohmann::json header{
-      {"format", table_log_format}, {"version", table_log_version}, {"sources", options.sources}};
+  const nlohmann::json header{{"format", table_log_format},
+                              {"version", table_log_version},
+                              {"sources", options.sources},
+                              {"scope", options.scope}};
   if (write_all(log_->get(), as_bytes(header.dump() + '\n'))) return {};
   return table_file_error(log_path_, "write");
 }

@@ -30,7 +30,9 @@ class ResumableFile {
     std::map<std::string, std::string> sources;
     std::vector<std::filesystem::path> inputs;  ///< are never written over
     bool restart = false;
-    bool restarts_if_changed = false;  ///< discards pieces of other sources instead of refusing
+    /// Identifies what the file must cover. If the pieces have other sources but the same scope,
+    /// they are written again instead of being refused. Empty: they are always refused.
+    std::string scope = {};
   };
 
   /// Locks the file and finds the pieces that are whole. Errors: io; unavailable (another process
@@ -50,8 +52,6 @@ class ResumableFile {
   Status finish();
   /// Lets the destructor remove the pieces; the last call.
   void discard() { counts_.clear(); }
-  /// Returns whether pieces of other sources were discarded.
-  bool has_restarted() const { return has_restarted_; }
 
  private:
   explicit ResumableFile(const Options& options);
@@ -65,7 +65,7 @@ class ResumableFile {
   std::optional<Descriptor> log_, partial_;
   std::uint64_t log_end_ = 0, partial_end_ = 0;
   Counts counts_;
-  bool owns_files_ = false, has_restarted_ = false;
+  bool owns_files_ = false;
 };
 
 }  // namespace hippocrypt::app

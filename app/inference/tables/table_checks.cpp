@@ -7,6 +7,7 @@
 #include "app/inference/session/adapter_source.hpp"
 #include "app/inference/session/trained_columns.hpp"
 #include "app/inference/tables/resumable_file.hpp"
+#include "app/inference/tables/table_kind.hpp"
 #include "clinical/writers/suggested_spans.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/notes/reading/markup.hpp"
@@ -111,6 +112,16 @@ Status check_table_options(const TableOptions& options, const task::TaskType& ty
   return {};
 }
 
+Status check_suggestions(const TableFormat& format, const Pipeline& pipeline) {
+  const char* refusal = table_kind(pipeline).layout_refusal;
+  if (refusal != nullptr && !format.layout.empty()) return Error{Errc::invalid_config, refusal};
+  const task::TaskConfig& task = pipeline.task();
+  if (!format.is_for_annotators() || !task.kinds.empty() || !task.labels.empty()) return {};
+  return Error{Errc::invalid_config,
+               "this model finds no mentions to suggest; use one that does, and name this one with "
+               "--assertion"};
+}
+
 std::optional<Notice> markup_warning(const TableOptions& options, const notes::Note& note) {
   if (options.format != "omop" || !options.reading.markup.empty() || note.has_facts() ||
       notes::find_markup(note.text) == notes::Markup::none)
@@ -127,13 +138,6 @@ std::vector<Notice> table_warnings(const TableOptions& options, const TableForma
   std::vector<Notice> warnings;
   if (pipeline.gives_offsets()) warn_of_offsets(report, warnings);
   std::ranges::copy(pipeline.warnings(), std::back_inserter(warnings));
-  if (options.per == "patient" && unnamed > 0) {
-    warnings.push_back(Notice::warning(
-        "notes_in_no_row",
-        fmt::format(
-            "notes without a patient are in no row ({}); fill in their patient, or use --per note",
-            unnamed)));
-  }
   if (const std::string named = format_in_name(options.out);
       !named.empty() && named != format.syntax) {
     warnings.push_back(Notice::warning(

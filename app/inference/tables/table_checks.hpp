@@ -19,6 +19,8 @@ std::filesystem::path companion_path(const TableOptions& options);
 
 /// Errors: invalid_config (the options do not go together).
 Status check_table_options(const TableOptions& options, const task::TaskType& type, bool is_file);
+/// Errors: invalid_config (the model gives nothing that this format can hold).
+Status check_suggestions(const TableFormat& format, const Pipeline& pipeline);
 
 /// Returns a warning if NOTE_NLP keeps this note's markup without having been asked to.
 std::optional<Notice> markup_warning(const TableOptions& options, const notes::Note& note);

@@ -41,8 +41,7 @@ class TableLines {
   /// NOTE_NLP takes its IDs and dates from the counts "first_id", "records" and "time".
   std::string print(const NoteResult& result, TableCounts& counts) const;
 
-  /// Removes a column about mentions or answers, or that of the origins, and returns whether it was
-  /// there.
+  /// Removes a column about mentions or answers, and returns whether it was there.
   bool remove_column(std::string_view name);
 
  private:

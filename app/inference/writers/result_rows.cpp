@@ -41,7 +41,6 @@ bool ResultRows::remove_column(std::string_view name) {
   const auto has_name = [name](const auto& column) { return column.name == name; };
   std::erase_if(of_mentions_, has_name);
   std::erase_if(of_answers_, has_name);
-  if (name == notes::origin_field) mark_.clear();
   return std::erase(names_, name) > 0;
 }
 
