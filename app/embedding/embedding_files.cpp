@@ -90,25 +90,13 @@ privacy::NoteTags release_tags(const EmbedOptions& flags, const federation::Note
   return tags;
 }
 
-/// Returns nothing, after a warning, where no ledger home can be created.
-Result<std::optional<ReleaseHistory>> open_release_history(privacy::NoteTags tags,
-                                                           const OnNotice& tell) {
-  const auto without_home = [&tell](const Error& cause) {
-    tell(Notice::warning("not_saved",
-                         "releases of these notes under other file names do not count, because "
-                         "there is no ledger home: " +
-                             cause.detail));
-    return std::optional<ReleaseHistory>{};
-  };
-  const auto home = federation::ledger_home({});
-  if (!home) return without_home(home.error());
-  if (const auto doubt = privacy::HospitalAccount::home_warning(*home)) tell(*doubt);
-  const auto store = privacy::TagStore::of_embeddings(*home);
-  auto lock = store.lock();
-  if (!lock && store.is_empty()) return without_home(lock.error());
-  if (!lock) return lock.error();
-  HIPPOCRYPT_TRY(auto history, ReleaseHistory::open(store, std::move(*lock), std::move(tags)));
-  return std::optional{std::move(history)};
+/// Without a ledger home, releases of the same notes under other file names would not count.
+Result<ReleaseHistory> open_release_history(privacy::NoteTags tags, const OnNotice& tell) {
+  HIPPOCRYPT_TRY(const auto home, federation::ledger_home({}));
+  if (const auto doubt = privacy::HospitalAccount::home_warning(home)) tell(*doubt);
+  const auto store = privacy::TagStore::of_embeddings(home);
+  HIPPOCRYPT_TRY(auto lock, store.lock());
+  return ReleaseHistory::open(store, std::move(lock), std::move(tags));
 }
 
 Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
@@ -123,9 +111,7 @@ Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
   HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::open(ledger_path));
   privacy::ReleaseSource source;
   source.dataset = notes.fingerprint;
-  if (history) {
-    HIPPOCRYPT_TRY(source.others, history->others());
-  }
+  HIPPOCRYPT_TRY(source.others, history.others());
   source.embedding = federation::embedding_fingerprint(embedding);
   for (const auto& sequence : notes.sequences) source.sequences.push_back(sequence.identity);
   privacy::ReleaseTerms terms;
@@ -140,7 +126,7 @@ Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
   };
   HIPPOCRYPT_TRY(auto release, privacy::EmbeddingRelease::pay(params, std::move(source),
                                                               std::move(seed), terms, ledger));
-  if (history) HIPPOCRYPT_TRY_VOID(history->remember(release, ledger.rows()));
+  HIPPOCRYPT_TRY_VOID(history.remember(release, ledger.rows()));
   return release;
 }
 

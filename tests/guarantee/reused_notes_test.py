@@ -171,7 +171,8 @@ class EmbeddingTest(ReusedNotesTest):
         self.embed(self.export("signed", text=NOTE + " Signed."), "--patient", "none", code=3)
 
     def test_a_ledger_that_the_home_does_not_know_counts_and_is_adopted(self) -> None:
-        self.assertIn("no ledger home", self.embed(self.export("first"), HIPPOCRYPT_HOME="first.csv/home"))
+        self.assertIn("first.csv/home", self.embed(self.export("first"), code=1, HIPPOCRYPT_HOME="first.csv/home"))
+        self.embed("first.csv", HIPPOCRYPT_HOME="elsewhere")
         self.embed(self.export("first", range(1, 60)), code=3)
         self.embed(self.export("first"))
         self.embed(self.export("copy"), code=3)

@@ -86,15 +86,14 @@ Result<ReviewQueue> queue_with_scores(const ReviewOptions& options, const Pipeli
   }
   const char* const flaw = flaw_of_scores(queue.model(), pipeline.task());
   if (flaw == nullptr) return queue;
-  Result<ReviewQueue> renewed = score_heldout_of_run(options, pipeline, progress);
+  HIPPOCRYPT_TRY(ReviewQueue renewed, score_heldout_of_run(options, pipeline, progress));
   progress.note(Notice::warning(
       "old_thresholds",
-      fmt::format("an earlier release set the thresholds {}, so {}; `eval classification --data "
-                  "NOTES --accuracy 0.95` sets them on your choice of patients",
-                  flaw,
-                  renewed ? "they are now set again on the run's held-out patients"
-                          : "answers may miss the target")));
-  return renewed ? std::move(*renewed) : std::move(queue);
+      fmt::format("an earlier release set the thresholds {}, so they are now set again on the "
+                  "run's held-out patients; `eval classification --data NOTES --accuracy 0.95` "
+                  "sets them on your choice of patients",
+                  flaw)));
+  return renewed;
 }
 
 Status describe_store(ReviewQueue& queue, ProgressListener& progress) {
