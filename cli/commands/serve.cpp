@@ -41,7 +41,8 @@ void add_listening_flags(CLI::App& command, app::ModelServiceOptions& options) {
   add_defaulted(command, "--port", options.port, "Port to listen on; 0 picks a free port");
   command
       .add_option("--token-file", options.token_file,
-                  "File with the token that clients must send; created if it is missing")
+                  "File with the token that clients must send, created if it is missing; required "
+                  "for a model that is not private")
       ->type_name("FILE");
   auto* certificate =
       command.add_option("--certificate", options.certificate, "TLS certificate (PEM)");

@@ -22,6 +22,7 @@ from typing import Any
 from front_end import PATIENCE_S, FrontEndTest
 from program import SOURCE
 from reference_accountant import GRID, Row, epsilon_of
+from served import TOKEN_FLAG, token_opener
 
 ENCODER = SOURCE / "data/encoder"
 WAYS = ("started", "from_adapter", "merged", "second_model", "label_studio", "doccano", "brat", "served",
@@ -207,11 +208,12 @@ class History(FrontEndTest):
         """Returns tasks, and the prediction for the first of them."""
         lines = (self.folder / self.notes(name)).read_text().splitlines()
         tasks = [{"data": {key: json.loads(line)[key] for key in ("patient_id", "text")}} for line in lines]
-        service = self.start("serve", "--adapter", model.adapter, "--port", "0", "--threshold", "0", **variables)
+        service = self.start("serve", TOKEN_FLAG, "--adapter", model.adapter, "--port", "0", "--threshold", "0",
+                             **variables)
         assert service.stdout is not None
         address = re.findall(r"http://\S+", service.stdout.readline())[0]
         request = urllib.request.Request(f"{address}/predict", json.dumps({"tasks": tasks[:1]}).encode())
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as answer:
+        with token_opener(self.folder).open(request) as answer:
             prediction = json.load(answer)["results"][0]
         service.terminate()
         return tasks, prediction

@@ -4,12 +4,12 @@ import csv
 import json
 import tomllib
 import unittest
-import urllib.request
 from pathlib import Path
 from typing import Any
 
 from pairs import ANSWERS, INSTRUCTION, LEARNING, write_chat_model, write_pairs
 from program import MODEL, ProgramTest
+from served import TOKEN_FLAG, token_opener
 
 PAIRS = ("--notes=pairs.csv", "--text=complaint", "--answer=advice", "--instruction", INSTRUCTION)
 SHORT = ("--set=run.steps_per_round=3", "--set=task.max_answer_tokens=16", "--set=training.max_note_tokens=96")
@@ -35,10 +35,10 @@ class ActivatedTest(ProgramTest):
         return [file for file in self.folder.glob("**/*.inputs/*") if file.name != "lock"]
 
     def completion_scores(self, source: str, prompt: str) -> list[float]:
-        service = self.start("serve", "--port=0", source, "--backend=plain-fp32")
+        service = self.start("serve", TOKEN_FLAG, "--port=0", source, "--backend=plain-fp32")
         assert service.stdout is not None
         body = json.dumps({"prompt": prompt, "echo": True, "logprobs": 0, "max_tokens": 1}).encode()
-        with urllib.request.urlopen(service.stdout.readline().split()[-1] + "/v1/completions", body) as reply:
+        with token_opener(self.folder).open(service.stdout.readline().split()[-1] + "/v1/completions", body) as reply:
             return list(json.load(reply)["choices"][0]["logprobs"]["token_logprobs"][1:])
 
     def test_answers_are_learned_and_the_adapter_is_never_merged(self) -> None:

@@ -6,13 +6,13 @@ import sqlite3
 import subprocess
 import sys
 import unittest
-import urllib.request
 from contextlib import closing
 from pathlib import Path
 
 from doubtful_registry import read_table
 from program import PROGRAM, SOURCE
 from reviewed_registry import TARGET, ReviewedRegistry
+from served import TOKEN_FLAG, token_opener
 
 PYTHON_USER = """
 import json, sys, hippocrypt
@@ -88,12 +88,12 @@ class Decisions(ReviewedRegistry):
         self.assertEqual(history[1]["time"], "2031-01-05T11:00:00Z")
 
     def test_the_service_and_python_give_them(self) -> None:
-        service = self.start("serve", "--port=0", "--run=study", *TARGET)
+        service = self.start("serve", TOKEN_FLAG, "--port=0", "--run=study", *TARGET)
         assert service.stdout is not None
         address = service.stdout.readline().split()[1]
         notes = [{key: self.notes[one][key] for key in ("patient_id", "note_id", "text")} for one in ("400a", "400b")]
         self.decide()
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        direct = token_opener(self.folder)
         for review in ([], ["p_stage"]):
             with direct.open(f"{address}/v1/classify", json.dumps({"notes": notes}).encode()) as reply:
                 (row,) = json.load(reply)["rows"]

@@ -7,13 +7,13 @@ import struct
 import sys
 import unittest
 import urllib.error
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
 from pairs import CHATML, write_chat_model, write_pairs
 from program import MODEL, PROGRAM, SOURCE, ProgramTest
+from served import TOKEN_FLAG, token_opener
 
 sys.path[:0] = [str(SOURCE / "python"), str(SOURCE / "tests/console")]
 import hippocrypt  # noqa: E402
@@ -38,7 +38,7 @@ CHATS = [*map(turns, TEXTS), turns("<p>A <b>fall</b></p>", "Noted.", "Where to?"
 class Entrances(ProgramTest):
     def test_one_adapter_through_all_entrances(self) -> None:
         self.train_and_scramble()
-        service = self.start("serve", "--port=0", "--run=study")
+        service = self.start("serve", TOKEN_FLAG, "--port=0", "--run=study")
         assert service.stdout is not None
         self.url = service.stdout.readline().split()[-1]
         self.rows = self.table(CHATS)
@@ -76,7 +76,7 @@ class Entrances(ProgramTest):
 
     def post(self, path: str, **body: object) -> dict[str, Any]:
         try:
-            with urllib.request.urlopen(self.url + path, json.dumps(body).encode()) as reply:
+            with token_opener(self.folder).open(self.url + path, json.dumps(body).encode()) as reply:
                 return dict(json.load(reply))
         except urllib.error.HTTPError as refused:
             with refused:

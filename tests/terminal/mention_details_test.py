@@ -20,6 +20,7 @@ from unittest import mock
 from urllib.parse import urlsplit
 
 from program import PROGRAM, SOURCE, ProgramTest
+from served import TOKEN_FLAG, token_header
 
 CASES = [("She has fever.", "finding", "fever"), ("No fever.", "absent_finding", "fever"),
          ("She has cough.", "finding", "cough"), ("No cough.", "absent_finding", "cough"),
@@ -95,13 +96,14 @@ class MentionDetailsTest(ProgramTest):
                              [{kind: [value]} for _, kind, value in CASES])
 
     def check_service(self) -> None:
-        service = self.start("serve", "--port=0", *DETAILS)
+        service = self.start("serve", TOKEN_FLAG, "--port=0", *DETAILS)
         assert service.stdout is not None
         link = HTTPConnection("127.0.0.1", int(service.stdout.readline().rpartition(":")[2]))
         self.addCleanup(link.close)
 
         def ask(path: str, **body: object) -> dict[str, Any]:
-            link.request("POST" if body else "GET", path, json.dumps(body) if body else None)
+            link.request("POST" if body else "GET", path, json.dumps(body) if body else None,
+                         token_header(self.folder))
             return dict(json.load(link.getresponse()))
 
         self.assertEqual(ask("/v1/extract", notes=NOTES)["rows"], self.rows)
@@ -150,11 +152,11 @@ class MentionDetailsTest(ProgramTest):
 
         expected = [text[:text.index(value)] for text, _, value in CASES]
         self.assertEqual([row["before"] for row in csv.DictReader(start("extract", "plain.jsonl", *DETAILS))], expected)
-        port = int(start("serve", "--port=0", *DETAILS).readline().rpartition(":")[2])
+        port = int(start("serve", TOKEN_FLAG, "--port=0", *DETAILS).readline().rpartition(":")[2])
         with contextlib.closing(HTTPConnection("127.0.0.1", port)) as link:
-            link.request("POST", "/v1/extract", json.dumps({"notes": NOTES}))
+            link.request("POST", "/v1/extract", json.dumps({"notes": NOTES}), token_header(self.folder))
             self.assertEqual([row["before"] for row in json.load(link.getresponse())["rows"]], expected)
-            link.request("GET", "/openapi.json")
+            link.request("GET", "/openapi.json", headers=token_header(self.folder))
             self.assertIn("before", json.load(link.getresponse())["components"]["schemas"]["Row"]["required"])
         with self.python_module(WITH_COLUMN).Model("finder", runs=self.folder / "runs") as model:
             self.assertEqual([row["before"] for row in model.extract([note["text"] for note in NOTES])], expected)
@@ -181,6 +183,7 @@ class MentionDetailsTest(ProgramTest):
 
     def check_nightly_job(self) -> None:
         def night(*flags: str) -> list[tuple[object, ...]]:
+            (self.folder / "rows.jsonl").unlink(missing_ok=True)
             return [(row["term_exists"], row["note_nlp_concept_id"], row["note_nlp_source_concept_id"])
                     for row in self.extract("--format=omop", "--state=job", *flags)]
 

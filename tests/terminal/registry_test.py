@@ -8,10 +8,10 @@ import shutil
 import subprocess
 import sys
 import unittest
-import urllib.request
 from typing import Any
 
 from program import MODEL, PROGRAM, SOURCE, ProgramTest
+from served import TOKEN_FLAG, token_opener
 
 SITES = {"heart": "Chest pain with atrial fibrillation.", "Lung, upper lobe": "Cough and wheeze with asthma."}
 GRADES = {"1": "Takes aspirin.", "2": "Fever and rash overnight."}
@@ -97,12 +97,12 @@ class Registry(ProgramTest):
         self.assertIn("The field grade is known in 30 cases", (self.folder / "report.html").read_text())
 
     def check_service(self, notes: list[dict[str, str]], by_case: dict[str, Any]) -> None:
-        service = self.start("serve", "--port=0", "--run", "study")
+        service = self.start("serve", TOKEN_FLAG, "--port=0", "--run", "study")
         assert service.stdout is not None
         port = int(service.stdout.readline().rpartition(":")[2])
         body = {"notes": [{"patient_id": one["patient_id"], "case_id": one["stay_id"], "text": one["text"]}
                           for one in notes]}
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        direct = token_opener(self.folder)
         with direct.open(f"http://127.0.0.1:{port}/v1/classify", json.dumps(body).encode()) as reply:
             rows = json.load(reply)["rows"]
         self.assertEqual([len(row["notes"]) for row in rows], [3, 3])

@@ -13,6 +13,7 @@ import urllib.request
 from paired_server import PairedServerTest, free_port, wait_until
 from pairs import ANSWERS, write_chat_model, write_many_pairs, write_pairs
 from program import MODEL
+from served import TOKEN_FLAG, token_opener
 
 PAIRS = ("--text=complaint", "--answer=advice", "--set=task.max_answer_tokens=16", "--set=training.max_note_tokens=64",
          "--set=training.notes_per_patient=1", "--set=adapter.frozen_factor=[]", "--set=encryption.eval_tiles=1",
@@ -143,11 +144,11 @@ class TrainingTest(PairedServerTest):
 
     def served_answer(self, text: str) -> str:
         port = free_port()
-        service = self.start("serve", "--run=own", f"--port={port}")
+        service = self.start("serve", TOKEN_FLAG, "--run=own", f"--port={port}")
         self.assertTrue(any(str(port) in line for line in service.stdout or ()))
         request = urllib.request.Request(f"http://127.0.0.1:{port}/v1/generate", json.dumps({"text": text}).encode(),
                                          {"Content-Type": "application/json"})
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as reply:
+        with token_opener(self.folder).open(request) as reply:
             return str(json.load(reply)["rows"][0]["answer"])
 
     def test_two_hospitals_train_at_once_through_two_kills_and_a_cut(self) -> None:
@@ -211,7 +212,7 @@ class TrainingTest(PairedServerTest):
         self.start_server("limits.hospital_sessions=1")
         self.succeed("init", *BRIEF, "--internal", f"--server={self.admit()}", "--output=own.toml")
         self.succeed("train", "own.toml")
-        service = self.start("serve", "--run=own", "--site=own.toml", f"--port={free_port()}")
+        service = self.start("serve", TOKEN_FLAG, "--run=own", "--site=own.toml", f"--port={free_port()}")
         self.assertTrue(service.stdout and service.stdout.readline())
         training = self.start("train", "own.toml")
         self.assertTrue(any("limits.hospital_sessions" in line for line in training.stderr or ()))

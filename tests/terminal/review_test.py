@@ -6,13 +6,13 @@ import sqlite3
 import subprocess
 import sys
 import unittest
-import urllib.request
 from contextlib import closing
 from typing import Any
 from xml.etree import ElementTree
 
 from doubtful_registry import FIELDS, read_table, write_registry, write_table
 from program import PROGRAM, SOURCE, ProgramTest
+from served import TOKEN_FLAG, token_opener
 
 INIT = ("init", "--patients", "200", "--effort", "quick")
 PRIVATE = ("--practice", "--epsilon", "8")
@@ -79,11 +79,12 @@ class Review(ProgramTest):
 
     def check_service_and_python(self, row: dict[str, Any]) -> None:
         ids = row["note"].split("; ")
-        service = self.start("serve", "--port=0", "--run", "study", "--accuracy", "0.95")
+        self.assertIn("--token-file", self.refusal("serve", "--port=0", "--run", "study", "--accuracy", "0.95"))
+        service = self.start("serve", TOKEN_FLAG, "--port=0", "--run", "study", "--accuracy", "0.95")
         assert service.stdout is not None
         address = service.stdout.readline().split()[1]
         notes = [{"patient_id": row["patient"], "note_id": one, "text": self.texts[one]} for one in ids]
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        direct = token_opener(self.folder)
         with direct.open(f"{address}/v1/classify", json.dumps({"notes": notes}).encode()) as reply:
             (served,) = json.load(reply)["rows"]
         self.assertEqual(served, row | {"note": ids[0], "notes": ids})

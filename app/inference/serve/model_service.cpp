@@ -111,6 +111,7 @@ Status RunningService::load() {
   }
   HIPPOCRYPT_TRY(auto models, PipelineModels::open(options_.model, never_stops_, ModelUse::task,
                                                    options_.request.flags.kinds));
+  if (!token_) HIPPOCRYPT_TRY_VOID(check_open_service(models));
   NoticeListener log{options_.model.on_notice};
   HIPPOCRYPT_TRY_VOID(
       add_triage(options_.review, options_.request, true, models, log, never_stops_));
@@ -374,6 +375,11 @@ Result<std::unique_ptr<ModelService>> ModelService::start(ModelServiceOptions op
     return Error{Errc::invalid_config, "--address " + options.address +
                                            " lets other machines in, which takes a token and TLS; "
                                            "add --token-file, --certificate and --key"};
+  }
+  if (options.token_file.empty() && (options.review.has_target() || !options.review.file.empty())) {
+    return Error{Errc::invalid_config,
+                 "a review queue holds notes and decisions, which not every user of this machine "
+                 "may ask for; add --token-file FILE, which creates a token"};
   }
   options.model.on_notice = log;
   auto service = std::make_unique<RunningService>(std::move(options));

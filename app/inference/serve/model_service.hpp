@@ -30,7 +30,8 @@ struct ModelServiceOptions {
 class ModelService {
  public:
   /// Loads the model and then listens. Several threads call `log`. Errors: invalid_config (another
-  /// address than loopback without a token and TLS); those of the model and of HttpServer::start.
+  /// address than loopback without a token and TLS; a review queue or a model that is not private
+  /// without a token); those of the model and of HttpServer::start.
   static Result<std::unique_ptr<ModelService>> start(ModelServiceOptions options,
                                                      const OnNotice& log);
   /// Refuses new requests, and returns when the accepted ones have been answered.

@@ -3,14 +3,33 @@
 #include <array>
 #include <filesystem>
 
+#include "app/inference/session/model_origin.hpp"
+#include "app/inference/session/run_checkpoint.hpp"
 #include "base/base64.hpp"
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "base/secret_file.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 
 namespace hippocrypt::app {
+
+Status check_open_service(const PipelineModels& models) {
+  for (const ModelSession* session : models.sessions()) {
+    const ModelOptions& source = session->source();
+    HIPPOCRYPT_TRY(const auto history, history_of_model(source));
+    // A base model without a statement is taken to be public, but an adapter is not.
+    const bool is_stated = source.adapter.empty() || federation::has_statement(source.adapter) ||
+                           is_run_checkpoint(source.adapter);
+    if (is_stated && status_of(history) == privacy::StatementStatus::confirmed) continue;
+    return Error{Errc::invalid_config,
+                 (source.adapter.empty() ? source.model : source.adapter) +
+                     " has no confirmed privacy guarantee, so its answers may reveal notes to "
+                     "every user of this machine; add --token-file FILE, which creates a token"};
+  }
+  return {};
+}
 
 Result<ServiceToken> ServiceToken::open(const std::string& file, const OnNotice& log) {
   if (std::error_code failure; !std::filesystem::exists(file, failure)) {

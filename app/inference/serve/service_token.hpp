@@ -4,11 +4,16 @@
 #include <string>
 #include <string_view>
 
+#include "app/inference/pipeline/pipeline_models.hpp"
 #include "base/sha256.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {
+
+/// Checks that every user of this machine may ask these models, as they can without a token.
+/// Errors: invalid_config (one of them is not private), those of history_of_model.
+Status check_open_service(const PipelineModels& models);
 
 class ServiceToken {
  public:
