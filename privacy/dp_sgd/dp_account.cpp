@@ -66,7 +66,7 @@ Status DpAccount::absorb(std::span<const LedgerRow> rows) {
           Errc::mismatch,
           fmt::format("row {} of the ledger protects each {}, but this run protects each {}, and "
                       "their epsilons do not add up; keep to one unit, or, if no patient is in "
-                      "both, give this run its own ledger home (privacy.ledger_home)",
+                      "both, give this run an account of another name",
                       row.id, to_string(row.entry.unit), to_string(dataset_.unit))};
     }
     bool is_counted = false;

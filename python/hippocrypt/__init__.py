@@ -95,7 +95,7 @@ def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = 
     `read_options` say how `notes` are read, as {"patient": "PATNR", "similar_ids": "same"} does.
     The setting "aggregation.strategy" may be a Strategy of your own, which a resumed run needs again.
     `from_adapter` starts from the adapter of an earlier run.
-    `allow_overlap` opens a new account although its notes overlap another's, and records that with both.
+    `allow_overlap` trains although another account may have the same patients, and records that with both.
     `allow_not_private` accepts a result that depends on a model without noise, and so is not private.
     `allow_infinite_account` charges a run without noise to the privacy account, which no epsilon then bounds.
     `first_use` is accepted, but does not override an overlap.

@@ -93,12 +93,20 @@ class AccountsTest(ProgramTest):
         self.succeed("train", self.study("first", {"anna": ward("A")}))
         self.succeed("train", self.study("second", {"anna": ward("B")}))
         for name in "AB":
-            self.assertIn("'anna'", self.refusal("train", self.study(name, {"other": ward(name)})))
+            self.assertIn("'anna'", self.refusal("train", self.study(name, {"other": ward(name, ids="x")})))
 
-    def test_equal_ids_and_boilerplate_are_no_overlap(self) -> None:
+    def test_an_existing_account_takes_no_notes_of_another(self) -> None:
+        self.succeed("simulate", self.study("first", {"anna": ward("A"), "berta": ward("B")}))
+        mixed_up = self.study("second", {"berta": ward("A")})
+        self.assertIn("the notes of 'berta' overlap those of 'anna'", self.refusal("train", mixed_up))
+        self.succeed("train", mixed_up, "--allow-overlap")
+        self.succeed("train", mixed_up)
+
+    def test_a_few_equal_ids_and_boilerplate_are_no_overlap(self) -> None:
         form = [(str(i), "The patient was informed of all risks and has given written consent.") for i in range(40)]
         self.succeed("train", self.study("first", {"anna": [*ward("A"), *form, ("7", "No show.")]}))
-        printed = self.said("train", self.study("second", {"berta": [*ward("B"), *form, ("7", "No show.")]}))
+        others = [(f"b{patient}", note) for patient, note in ward("B") + form]
+        printed = self.said("train", self.study("second", {"berta": [*others, *ward("B", range(9)), ("7", "No show.")]}))
         self.assertRegex(printed, "this account is new; the others in .* are 'anna'")
         self.assertNotIn("no earlier run", printed)
 
@@ -106,11 +114,38 @@ class AccountsTest(ProgramTest):
         self.assertIn("overlap", self.refusal("simulate", self.study("twins", {"anna": ward("A"), "berta": ward("A")})))
         self.assertEqual(self.spent(), {})
 
-    def test_a_run_ledger_on_marked_notes_is_a_warning(self) -> None:
+    def test_a_run_with_its_own_ledger_takes_no_notes_of_an_account(self) -> None:
         self.succeed("train", self.study("first", {"anna": ward("A")}))
-        practice = self.study("practice", {"anna": self.folder / "first-anna.csv"}, 'ledger = "run"')
-        self.assertRegex(self.said("train", practice), "warning: .*mark of the privacy account 'anna'")
-        self.assertIn("a record of its own", " ".join(self.statement("practice")["remarks"]))
+        for notes, evidence in ((self.folder / "first-anna.csv", "carry the mark"), (ward("A"), "overlap those"),
+                                (ward("B", range(500)) + ward("A", range(3), "x"), "overlap those")):
+            self.assertIn(f"{evidence} of the privacy account 'anna'",
+                          self.refusal("simulate", self.study("practice", {"trial": notes}, 'ledger = "run"')))
+        self.succeed("simulate", self.study("practice", {"trial": ward("B")}, 'ledger = "run"'))
+
+    def test_a_test_file_belongs_to_the_account(self) -> None:
+        self.study("held", {"out": ward("T", ids="t")})
+        self.succeed("train", self.study("first", {"anna": ward("A")}), "--set",
+                     'hospital.0.notes={path = "first-anna.csv", test_file = "held-out.csv"}')
+        self.assertIn("mark of the privacy account 'anna'",
+                      self.refusal("train", "held.toml", "--public", HIPPOCRYPT_HOME=str(self.folder / "elsewhere")))
+        self.assertIn("'anna'", self.refusal("train", self.study("copy", {"berta": ward("T", ids="t")})))
+
+    def test_another_spelling_of_a_name_opens_no_account(self) -> None:
+        self.succeed("simulate", self.study("first", {"Köln-Süd": ward("A", ids="a"), "Z-rich": ward("Z", ids="z")}))
+        for name, known in (("KÖLNSÜD", "Köln-Süd"), ("Ko\u0308ln_Su\u0308d", "Köln-Süd"), ("Zürich", "Z-rich")):
+            self.assertIn(f"another spelling of '{known}'", self.refusal("train", self.study("new", {name: ward("B")})))
+        self.succeed("simulate", self.study("japan", {"東京病院": ward("T", ids="t"), "大阪病院": ward("O", ids="o")}))
+        self.assertEqual(set(self.spent()), {"Köln-Süd", "Z-rich", "東京病院", "大阪病院"})
+
+    def test_an_earlier_run_shows_that_the_ledger_home_is_lost(self) -> None:
+        self.succeed("train", self.study("first", {"anna": ward("A")}))
+        shutil.rmtree(self.folder / "accounts")
+        second = self.study("second", {"anna": ward("B")})
+        for flags in ((), ("--runs=elsewhere", "--set=adapter.start=runs/first")):
+            self.assertIn("the run first charged an account of anna", self.refusal("train", second, *flags))
+        self.succeed("train", second, "--allow-overlap")
+        stated = json.loads((self.folder / "runs/second/adapter/privacy_statement.json").read_text())
+        self.assertNotEqual(stated["status"], "private")
 
     def test_a_simulation_on_real_accounts_draws_secret_batches(self) -> None:
         study = self.study("real", {"anna": ward("A"), "berta": ward("B")})
@@ -122,9 +157,9 @@ class AccountsTest(ProgramTest):
 
     def test_the_fingerprint_cannot_be_recomputed_from_the_notes(self) -> None:
         fingerprints = set()
-        for run, privacy in enumerate(("", 'ledger_home = "elsewhere"', 'ledger = "run"', 'ledger = "run"')):
-            self.succeed("train", self.study(f"run{run}", {"anna": ward("A")}, privacy))
-            fingerprints.add(self.rows(f"run{run}")[0]["dataset"])
+        for run, privacy in enumerate(('ledger = "run"', 'ledger = "run"', "", 'ledger_home = "elsewhere"')):
+            self.succeed("train", self.study(f"run{run}", {"anna": ward("A")}, privacy), f"--runs=runs{run}")
+            fingerprints.add(self.rows(f"runs{run}/run{run}")[0]["dataset"])
         self.assertEqual(len(fingerprints), 4)
         tags = {(self.folder / home / "notes/anna.tags").read_bytes()[24:32] for home in ("accounts", "elsewhere")}
         self.assertEqual(len(tags), 2)
@@ -152,7 +187,7 @@ class AccountsTest(ProgramTest):
 
     def test_noise_that_is_derived_from_epsilon_still_keeps_to_it(self) -> None:
         for run, patients in (("whole", 50), ("cut", 20)):
-            study = self.folder / self.study(run, {run: ward(run)}, f"patients = {patients}\nepsilon = 2")
+            study = self.folder / self.study(run, {run: ward(run, ids=run)}, f"patients = {patients}\nepsilon = 2")
             study.write_text(study.read_text().replace("noise_multiplier = 2\n", ""))
             self.succeed("train", study)
         whole, cut = self.statement("whole"), self.statement("cut")

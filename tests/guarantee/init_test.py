@@ -73,18 +73,21 @@ class InitTest(FrontEndTest):
 
     def test_the_flag_names_each_hospital(self) -> None:
         errors = self.finish(*INIT, "--notes", "jan.csv", "other.csv", "--hospital", "st-anna", "Köln Süd")
-        self.assertEqual(self.names(), ["st-anna", "K-ln-S-d"])
+        self.assertEqual(self.names(), ["st-anna", "Köln-Süd"])
         self.assertEqual(self.written()["hospital"][1]["title"], "Köln Süd")
+        self.assertIn("the privacy account of Köln Süd is called 'Köln-Süd'", errors)
         self.assertNotIn("warning", errors)
 
     def test_names_that_do_not_fit_the_notes_leave_no_file(self) -> None:
         for names, cause in ((("a",), "once for each source"), (("a", "a"), "would have the account 'a'"),
-                             (("a", ""), "needs a name")):
+                             (("a", ""), "needs a name"), (("a", "???"), "needs a name"),
+                             (("a", "病院" * 11), "more than 64 bytes")):
             self.assertIn(cause, self.refusal(*INIT, "--notes", "jan.csv", "other.csv", "--hospital", *names))
             self.assertFalse((self.folder / "study.toml").exists())
 
-    def test_a_script_without_the_flag_gets_the_name_of_the_file_and_a_warning(self) -> None:
-        self.assertIn("name it with --hospital", self.finish(*INIT, "--notes", "jan.csv"))
+    def test_an_account_is_never_named_after_a_file(self) -> None:
+        self.assertIn("give --hospital NAME", self.refusal(*INIT, "--notes", "jan.csv"))
+        self.finish(*INIT, "--notes", "jan.csv", "--practice")
         self.assertEqual(self.names(), ["jan"])
 
     def test_a_terminal_is_asked_and_offered_the_accounts(self) -> None:
@@ -120,7 +123,7 @@ class InitTest(FrontEndTest):
         self.train_on_january()
         self.assertIn("riverside: this account is new; the other accounts are st-anna",
                       self.finish(*INIT, "--notes", "other.csv", "--hospital", "riverside"))
-        self.assertRegex(self.finish(*INIT, "--notes", "feb.csv", "-o", "feb.toml"),
+        self.assertRegex(self.finish(*INIT, "--notes", "feb.csv", "--hospital", "feb", "-o", "feb.toml"),
                          "warning: a run will be refused: .*st-anna")
 
     def test_a_hospitals_file_keeps_the_columns(self) -> None:

@@ -55,6 +55,8 @@ class ForecastTest(SpendingTest):
                 first.terminate()
         self.assertEqual(first.wait(), 130, errors)
         self.assertRegex(errors, FORECAST)
+        for command, *flags in (("train", "--set=run.name=again"), ("simulate", "--runs=elsewhere")):
+            self.assertRegex(self.refusal(command, "federation.toml", *steps, *flags), "--resume .*runs/federation")
         terminal = Terminal(self, "train", "federation.toml", *steps, "--resume", "federation")
         self.assertEqual(terminal.wait(), 0, terminal.shown)
         whole, rest = (re.findall(FORECAST, text)[0] for text in (errors, terminal.shown))
@@ -168,7 +170,7 @@ class OverlapTest(SpendingTest):
         for command in ("train", "simulate"):
             self.write_notes(f"{command}.csv", ward="notes")
             self.write_config("again.toml", {command: f"{command}.csv"})
-            self.assertRegex(self.finish(command, "again.toml", "--allow-overlap"), "warning: --allow-overlap opens")
+            self.assertRegex(self.finish(command, "again.toml", "--allow-overlap"), "warning: .*notes overlap those of")
 
     def test_join_refuses_before_it_contacts_anybody(self) -> None:
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
@@ -181,10 +183,10 @@ class OverlapTest(SpendingTest):
         self.assertRaises(BlockingIOError, listener.accept)
         self.assertRegex(self.succeed("preflight", "site.toml", "--offline"), "WARNING +other accounts .*january")
 
-    def test_a_ledger_of_the_run_on_marked_notes_is_a_warning(self) -> None:
+    def test_a_ledger_of_the_run_on_marked_notes_is_refused(self) -> None:
         for command in (("train",), ("simulate",), ("compare", "--epsilon", "4,8", "--seeds", "2")):
-            self.assertRegex(self.finish(*command, "first.toml", "--set", "privacy.ledger=run"),
-                             "warning: .*the mark of the privacy account 'january'")
+            self.assertRegex(self.refusal(*command, "first.toml", "--set", "privacy.ledger=run"),
+                             "the mark of the privacy account 'january'")
 
 
 class PreflightTest(SpendingTest):

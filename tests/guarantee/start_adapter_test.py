@@ -60,7 +60,7 @@ class StartAdapter(FrontEndTest):
         for notes in ("a.csv", "copy.csv"):
             self.assertIn("'library', so they are not public",
                           self.refusal("train", "public.toml", "--public", "--set", f"hospital.0.notes={notes}"))
-        self.assertIn("mark of a privacy account",
+        self.assertIn("mark of the privacy account",
                       self.refusal("train", "real.toml", "--public", HIPPOCRYPT_HOME=str(self.folder / "other")))
         self.assertIn("`train` only", self.refusal("simulate", "public.toml", "--set", "privacy.public=true"))
         self.train_public()

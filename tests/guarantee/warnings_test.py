@@ -115,17 +115,19 @@ class WarningsTest(FrontEndTest):
             self.assertEqual(errors.count("are trained without noise"), warnings, errors)
 
     def test_first_use_of_a_hospital_that_the_aggregator_remembers(self) -> None:
-        remembered = "warning: st-anna: --first-use begins a new privacy account, but the aggregator remembers"
         self.write_federation('oracle = "plain-int8"', "epsilon = 8")
         self.provision()
         self.write_site(self.serve("aggregator")[0])
-        self.assertNotIn(remembered, self.finish("join", "site.toml", "--first-use"))
+        self.finish("join", "site.toml", "--first-use")
         self.service.wait()
         shutil.rmtree(self.folder / "accounts")
         shutil.rmtree(self.folder / "state")
         (self.folder / "notes.csv.account").unlink()
         self.write_site(self.serve("aggregator", "--run", "second")[0])
-        self.assertEqual(self.finish("join", "site.toml", "--first-use").count(remembered), 1)
+        self.assertRegex(self.refusal("join", "site.toml", "--first-use"), "the aggregator keeps.*--allow-overlap")
+        self.assertFalse((self.folder / "notes.csv.account").exists())
+        self.assertIn("an account in another ledger home",
+                      " ".join(self.finish("join", "site.toml", "--first-use", "--allow-overlap").split()))
 
 
 if __name__ == "__main__":

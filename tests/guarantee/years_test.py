@@ -74,17 +74,26 @@ class Limit(YearsTest):
         self.assertEqual([row["run"] for row in rows if row["mechanism"] == "limit_raised"], ["loose", "second"])
         self.assertIn("those of the cohort first;", self.succeed("budget", "first"))
 
-    def test_a_looser_collusion_budget_is_announced(self) -> None:
-        self.begin("1\nbudget = 8\ncollusion_budget = 20")
-        self.assertNotIn("raises", self.finish("train", self.configure("same", "1\ncollusion_budget = 20")))
-        self.assertIn("raises the collusion_budget from 20, which its last run had, to unlimited",
-                      self.finish("train", self.configure("loose", "1")))
+    def test_the_collusion_budget_stays_in_any_folder_until_a_run_states_another(self) -> None:
+        def limits() -> list[str]:
+            return [row["cohorts"] for row in csv.DictReader(io.StringIO(self.succeed("ledger", "export", "first")))]
 
-    def test_a_new_account_with_the_same_ids_is_warned_of(self) -> None:
+        self.begin("1\nbudget = 8\ncollusion_budget = 20")
+        self.assertNotIn("raises", self.finish("train", self.configure("silent", "1"), "--runs", "elsewhere"))
+        self.assertEqual(limits(), ["first=8/20"] * 2)
+        raised = "raises the collusion_budget from 20 to 30 for the cohort first"
+        self.assertIn(raised, self.finish("train", self.configure("loose", "1\ncollusion_budget = 30")))
+        self.assertEqual(limits()[2:], ["first=8/30"] * 2)
+        self.assertIn(raised, " ".join(self.succeed("budget", "--accounts").split()))
+
+    def test_a_new_account_with_the_same_ids_is_refused(self) -> None:
         self.begin()
-        self.write_second_export(new=0)
-        self.assertIn("most patient IDs of the new account 'anna-2' are also those of 'anna'",
-                      self.finish("train", self.configure("second", "4", "second.csv", "anna-2")))
+        self.write_second_export(new=60)
+        command = ("train", self.configure("second", "4", "second.csv", "anna-2"))
+        self.assertIn("many of its patient IDs are those of 'anna'", self.finish(*command, code=1))
+        self.finish(*command, "--allow-overlap")
+        accounts = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"]
+        self.assertEqual([one["overlaps"] for one in accounts], [["anna-2"], ["anna"]])
 
 
 class Cohorts(YearsTest):

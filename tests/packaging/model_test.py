@@ -134,12 +134,14 @@ class Models(ModuleScratch):
     def test_runs_from_keywords_publish_nothing_unasked_and_share_an_account(self) -> None:
         self.assertRaisesRegex(TypeError, "patients=", hippocrypt.train, notes=self.labelled, model=TAGS, epsilon=1)
         self.assertRaisesRegex(TypeError, "epsilon=", hippocrypt.train, "three_hospitals", epsilon=1)
-        self.assertRaisesRegex(HippocryptError, "accept_found=", hippocrypt.train, notes=self.labelled, **STUDY)
+        self.assertRaisesRegex(HippocryptError, "accept_found=", hippocrypt.train, notes=self.labelled,
+                               hospital="st-anna", **STUDY)
         self.assertEqual(list(Path("runs/.notes").glob("*-*")), [])
         settings = {"privacy.budget": 9, "privacy.ledger_home": "mine"}
         study: dict[str, Any] = {**STUDY, "labels": ["lung", "skin"], "settings": settings}
-        with self.assertWarnsRegex(HippocryptWarning, "hospital="):
-            first = hippocrypt.train(notes=self.labelled, **study).budget()[0]
+        self.assertRaisesRegex(HippocryptError, "hospital=", hippocrypt.train, notes=self.labelled, **study)
+        study["hospital"] = "st-anna"
+        first = hippocrypt.train(notes=self.labelled, **study).budget()[0]
         second = hippocrypt.train(notes=self.labelled.assign(ward=1), **study).budget()[0]
         self.assertGreater(second.epsilon, first.epsilon)
         self.assertTrue(Path("mine").is_dir())

@@ -35,7 +35,7 @@ const causeOf = (text) => text.split(";")[0];
 function overlapQuestion(overlap, hasChangedIds, changed) {
   const [remedy, choice] = hasChangedIds
     ? ["Export the patients with the IDs that they had.", "Train anyway. With several cohorts, the privacy statement gets a reservation and composes their epsilons."]
-    : ["Go back and choose that account.", "Open a second account anyway. The overlap is recorded permanently, and later privacy statements of both accounts warn of it."];
+    : ["Go back and choose that account.", "Train anyway. The overlap is recorded permanently, and later privacy statements of both accounts warn of it."];
   const box = element("input", { type: "checkbox", name: "allow-overlap", onchange: () => changed(box.checked) });
   return [problem(`${causeOf(overlap)}. ${remedy}`), element("label", { class: "choice" }, box, choice)];
 }

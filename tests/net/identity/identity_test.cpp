@@ -13,6 +13,17 @@ TEST(IdentityTest, ReadsWhatItWrites) {
   EXPECT_EQ(parse_identity(to_uri(identity)).value(), identity);
 }
 
+TEST(IdentityTest, WritesNamesOfOtherScriptsInAscii) {
+  const Identity identity{"Köln", Role::hospital, "病院"};
+  EXPECT_EQ(to_uri(identity), "urn:hippocrypt:K%C3%B6ln:hospital:%E7%97%85%E9%99%A2");
+  EXPECT_EQ(parse_identity(to_uri(identity)).value(), identity);
+  // These are other spellings of a name, a name with an invisible character, and a broken one.
+  for (const std::string name : {"%61", "ö", "%c3%b6", "a%E2%80%8D", "a%E2%80%AE", "%C3"}) {
+    SCOPED_TRACE(name);
+    expect_error(parse_identity("urn:hippocrypt:a:hospital:" + name), Errc::malformed);
+  }
+}
+
 TEST(IdentityTest, RefusesEverythingElse) {
   for (const char* uri :
        {"", "urn:hippocrypt:", "urn:other:a:hospital:b", "urn:hippocrypt:a:hospital",

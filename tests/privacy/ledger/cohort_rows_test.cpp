@@ -92,5 +92,24 @@ TEST(CohortTags, ATagIsFoundHoweverUnevenTheListIs) {
   }
 }
 
+TEST(CohortRows, ACollusionLimitStaysUntilARunStatesAnother) {
+  RecordedLimits recorded;
+  LedgerEntry entry;
+  entry.delta = 1e-5;
+  entry.cohorts = {{"first", 8, 20}};
+  recorded.add(entry);
+  const std::vector<std::string> cohorts{"first", "2026"};
+  const auto kept = recorded.for_run(cohorts, 8, false);
+  EXPECT_EQ(cohort_limits_text(kept), "first=8/20,2026=8/20");
+  EXPECT_EQ(parse_cohort_limits("first=8/20,2026=8/20"), kept);
+  EXPECT_TRUE(recorded.raised_by(kept, 1e-5).empty());
+  EXPECT_TRUE(recorded.raised_by(recorded.for_run(cohorts, 8, true, 10), 1e-5).empty());
+  const auto raises = recorded.raised_by(recorded.for_run(cohorts, 8, true, 30), 1e-5);
+  ASSERT_EQ(raises.size(), 2U);
+  EXPECT_TRUE(raises.front().is_collusion);
+  EXPECT_FALSE(parse_cohort_limits("first=8/"));
+  EXPECT_FALSE(parse_cohort_limits("first=8/inf"));
+}
+
 }  // namespace
 }  // namespace hippocrypt::privacy

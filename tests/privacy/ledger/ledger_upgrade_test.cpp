@@ -150,6 +150,13 @@ TEST_F(LedgerUpgradeTest, AllPhasesOfAnOutputAdapterAreChargedAlikeAndKeepTheirN
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
 }
 
+TEST_F(LedgerUpgradeTest, ARowCannotLoseItsCollusionLimit) {
+  load_sample("ledger_8.sql");
+  EXPECT_EQ(open_or_die().rows()[0].entry.cohorts, (std::vector<CohortLimit>{{"first", 8, 20}}));
+  force_sql("UPDATE entries SET cohorts = 'first=8' WHERE id = 1");
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
+}
+
 TEST_F(LedgerUpgradeTest, AnOldRowCannotLeaveTheFirstCohort) {
   load_sample("ledger_4.sql");
   open_or_die();
