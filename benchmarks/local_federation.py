@@ -23,7 +23,7 @@ def main(program: Program, arguments: argparse.Namespace) -> None:
                       for split in ("train", "heldout"))
     config = program.folder / "federation.toml"
     program.run("init", "--output", config, "--model", model, "--epsilon", 8, "--patients", 1000,
-                "--task", "none", "--set", "training.recipe=0",
+                "--practice", "--task", "none", "--set", "training.recipe=0",
                 "--set", "training.loss=completion", "--notes", *deal(train + heldout, program.folder))
     overrides = [word for setting in arguments.set for word in ("--set", setting)]
     run = program.train("simulate", config, *overrides)

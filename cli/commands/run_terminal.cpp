@@ -21,7 +21,7 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
                    "State that these patients were never trained on: `join` needs it once, when "
                    "the hospital has no privacy account yet");
   command.add_flag("--allow-overlap", flags.allow_overlap,
-                   "Begin although a new account's notes overlap those of another, or the patient "
+                   "Begin although another account may have the same patients, or the patient "
                    "IDs have changed; later statements warn of it");
   if (command.get_name() != "join") {
     command.add_flag("--allow-not-private", flags.allow_not_private,

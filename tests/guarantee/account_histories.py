@@ -149,7 +149,8 @@ class AccountHistory(FrontEndTest):
     def check_accounts(self, event: str) -> None:
         accounts = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"]
         stated = {account["hospital"]: account["epsilon"] for account in accounts}
-        kinds = {(tuple(self.runs_of[one]), one in self.exposed, *names): one for one, names in self.accounts_of.items()}
+        kinds = {(tuple(self.runs_of[one]), one in self.exposed, *names): one
+                 for one, names in self.accounts_of.items()}
         for person in kinds.values():
             for account in self.accounts_of[person]:
                 self.assertGreaterEqual(stated[account], self.true_epsilon(person), f"{event}: {account}")

@@ -106,7 +106,8 @@ class AccountsTest(ProgramTest):
         form = [(str(i), "The patient was informed of all risks and has given written consent.") for i in range(40)]
         self.succeed("train", self.study("first", {"anna": [*ward("A"), *form, ("7", "No show.")]}))
         others = [(f"b{patient}", note) for patient, note in ward("B") + form]
-        printed = self.said("train", self.study("second", {"berta": [*others, *ward("B", range(9)), ("7", "No show.")]}))
+        others += [*ward("C", range(9)), ("7", "No show.")]
+        printed = self.said("train", self.study("second", {"berta": others}))
         self.assertRegex(printed, "this account is new; the others in .* are 'anna'")
         self.assertNotIn("no earlier run", printed)
 
