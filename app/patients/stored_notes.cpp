@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 
 #include "app/records/runs/invocation.hpp"
@@ -11,6 +12,7 @@
 #include "base/folder_entries.hpp"
 #include "clinical/review/review_queue.hpp"
 #include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/data/note_copies.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -18,7 +20,9 @@ namespace {
 /// A run keeps these at any depth, since comparisons and own models have folders inside it.
 bool is_made_from_notes(const std::filesystem::path& file) {
   constexpr std::array names{"examples.json", "errors.jsonl", "report.html", "features.sealed"};
-  return std::ranges::count(names, file.filename().string()) > 0;
+  // A killed writer leaves the name with a temporary ending.
+  const std::string name = file.filename().string();
+  return std::ranges::contains(names, name.substr(0, name.find(".tmp.")));
 }
 
 Error refused(const std::filesystem::path& path, const char* action, const std::error_code& cause) {
@@ -27,11 +31,50 @@ Error refused(const std::filesystem::path& path, const char* action, const std::
                                 path.string(), action, cause.message())};
 }
 
+std::filesystem::path real_place(const std::filesystem::path& file) {
+  std::error_code unreadable;
+  const std::filesystem::path real = std::filesystem::weakly_canonical(file, unreadable);
+  return unreadable ? file : real;
+}
+
+/// Returns the Python module's copies, each with the option that names its patients' field. A copy
+/// that only other hospitals have read stays as it is, since the same ID is another person there.
+std::map<std::filesystem::path, std::string> concerned_copies(const WithdrawalScope& scope) {
+  std::map<std::filesystem::path, std::string> copies;
+  std::set<std::filesystem::path> of_others;
+  std::vector<std::filesystem::path> places = scope.request.places;
+  for (const KnownRun& run : scope.runs) {
+    std::vector<federation::HospitalConfig> readers{
+        {.name = run.about.hospital, .notes = run.about.notes}};
+    if (const auto config = config_with_notes_of(run.folder))
+      readers.append_range(config->hospitals);
+    for (const federation::HospitalConfig& reader : readers) {
+      for (const auto& copy : federation::note_copies_of(reader)) {
+        if (!scope.names.contains(reader.name)) {
+          of_others.insert(real_place(copy));
+        } else if (std::string& option = copies[real_place(copy)]; option.empty()) {
+          option = reader.note_fields.patient;
+        }
+      }
+    }
+    if (!run.folder.empty()) places.push_back(run.folder.parent_path());
+  }
+  for (const auto& place : places) {
+    for (const auto& file : folder_entries(place / federation::note_copies_folder)) {
+      if (federation::is_note_copy(file) && !of_others.contains(real_place(file)))
+        copies.try_emplace(real_place(file));
+    }
+  }
+  return copies;
+}
+
 /// Collects the places first, because several runs may share one.
 class Eraser {
  public:
   Eraser(const WithdrawalScope& scope, const privacy::RegistryFile& registry)
-      : scope_{scope}, registry_{registry} {}
+      : scope_{scope},
+        registry_{registry},
+        withdrawn_{registry.key, scope.ids(), scope.id_patterns} {}
 
   void add_queue(const std::filesystem::path& file) { queues_.push_back(file); }
 
@@ -76,6 +119,11 @@ class Eraser {
       if (std::filesystem::remove_all(file, failure) > 0 && !failure) erased_.files.push_back(file);
       if (failure) erased_.failures.push_back(refused(file, "deleted", failure));
     }
+    for (const auto& [file, patient_option] : concerned_copies(scope_)) {
+      const Result<bool> had_rows = federation::erase_from_copy(file, patient_option, withdrawn_);
+      if (!had_rows) erased_.failures.push_back(had_rows.error());
+      if (had_rows && *had_rows) erased_.copies.push_back(file);
+    }
     for (const auto& file : queues_) {
       const Status done = erase_from_queue(file);
       if (!done) erased_.failures.push_back(done.error());
@@ -102,9 +150,8 @@ class Eraser {
     if (!opened && opened.error().code == Errc::not_found) return {};  // Its store was deleted.
     HIPPOCRYPT_TRY(ReviewQueue queue, std::move(opened));
     if (!stores_.insert(queue.file()).second) return {};
-    const federation::WithdrawnPatients withdrawn{registry_.key, scope_.ids(), scope_.id_patterns};
     HIPPOCRYPT_TRY(const std::size_t cases,
-                   queue.erase_patients(withdrawn, scope_.request.patients));
+                   queue.erase_patients(withdrawn_, scope_.request.patients));
     erased_.review_cases += cases;
     HIPPOCRYPT_TRY(const std::int64_t unnamed, queue.count_cases_without_ids());
     if (unnamed > 0) erased_.queues_without_ids.push_back(queue.file());
@@ -113,6 +160,7 @@ class Eraser {
 
   const WithdrawalScope& scope_;
   const privacy::RegistryFile& registry_;
+  const federation::WithdrawnPatients withdrawn_;
   privacy::KeyedTags recorded_;
   std::set<std::filesystem::path> folders_, files_, stores_;
   std::vector<std::filesystem::path> queues_;

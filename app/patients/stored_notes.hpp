@@ -10,8 +10,9 @@
 namespace hippocrypt::app {
 
 struct Erasure {
-  std::vector<std::filesystem::path> files = {};  ///< that were deleted
-  std::size_t run_folders = 0, queues = 0;        ///< that were searched
+  std::vector<std::filesystem::path> files = {};   ///< that were deleted
+  std::vector<std::filesystem::path> copies = {};  ///< of notes, from which rows were removed
+  std::size_t run_folders = 0, queues = 0;         ///< that were searched
   std::size_t review_cases = 0;
   /// Names the queues in which some cases name no patient.
   std::vector<std::filesystem::path> queues_without_ids = {};
@@ -20,8 +21,8 @@ struct Erasure {
 };
 
 /// Deletes the files that quote notes or hold their features, all of which can be made again, and
-/// takes the patients' cases out of the hospital's review queues and `queues`. It leaves a copy of
-/// the withdrawal in each run folder. Errors: those of RegistryFile::open.
+/// takes the patients out of the Python module's copies, the hospital's review queues and `queues`.
+/// It leaves a copy of the withdrawal in each run folder. Errors: those of RegistryFile::open.
 Result<Erasure> erase_stored_notes(const WithdrawalScope& scope,
                                    const std::vector<std::filesystem::path>& queues);
 

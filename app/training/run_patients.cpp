@@ -5,27 +5,61 @@
 #include "app/planning/public_text_check.hpp"
 #include "app/records/runs/trained_notes.hpp"
 #include "app/training/begun_patients.hpp"
+#include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "federation/client/data/note_copies.hpp"
+#include "federation/client/data/patient_unit.hpp"
 #include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-Status check_home_of_withdrawals(const IntendedRun& run, const std::filesystem::path& runs,
-                                 RunChannel& channel) {
+Error withdrawals_elsewhere(const std::string& cause, const std::filesystem::path& home) {
+  return {Errc::mismatch,
+          fmt::format("{} in another ledger home than {}, so this run could use patients who have "
+                      "withdrawn; set HIPPOCRYPT_HOME to that home, or confirm with "
+                      "--allow-overlap that the notes hold none of them",
+                      cause, home.string()),
+          ErrorReason::notes_overlap};
+}
+
+/// A run that charges an account has its marks checked when it opens that account.
+Status check_home_of_internal_notes(const IntendedRun& run, const std::filesystem::path& home) {
+  const std::filesystem::path& notes = run.config.hospitals[run.hospitals.front()].notes;
+  HIPPOCRYPT_TRY(const auto marker, privacy::NotesMarker::read(notes));
+  if (!marker) return {};
+  if (is_there(home / "registry.sqlite")) {
+    HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
+    if (registry.id == marker->registry) return {};
+  }
+  return withdrawals_elsewhere(notes.string() + " belongs to an account", home);
+}
+
+Status check_home_of_withdrawals(const IntendedRun& run, const std::filesystem::path& runs) {
   HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
   std::vector<std::filesystem::path> folders = folder_entries(runs);
   if (run.resumed) folders.push_back(*run.resumed);
   if (!run.config.adapter.start.empty()) folders.push_back(run.config.adapter.start.parent_path());
   HIPPOCRYPT_TRY(const auto of_other_homes, federation::check_kept_withdrawals(home, folders));
-  if (of_other_homes.empty()) return {};
-  channel.note(Notice::warning(
-      "withdrawals_unchecked",
-      fmt::format("patients of the run {} have withdrawn in another ledger home than {}, so this "
-                  "run cannot leave them out; if they may be in its notes, stop it, and set "
-                  "HIPPOCRYPT_HOME or privacy.ledger_home to that home",
-                  run_name_of(of_other_homes.front()), home.string())));
+  if (run.config.privacy.allows_overlap) return {};
+  if (!of_other_homes.empty()) {
+    return withdrawals_elsewhere(
+        fmt::format("patients of the run {} have withdrawn", run_name_of(of_other_homes.front())),
+        home);
+  }
+  const bool is_new_and_internal = run.config.privacy.is_internal && !run.resumed;
+  return is_new_and_internal ? check_home_of_internal_notes(run, home) : Status{};
+}
+
+/// The Python module copies a DataFrame whole, also after a withdrawal.
+Status erase_from_copies(const IntendedRun& run, std::size_t index,
+                         const std::filesystem::path& home) {
+  const federation::HospitalConfig& hospital = run.config.hospitals[index];
+  for (const auto& copy : federation::note_copies_of(hospital)) {
+    HIPPOCRYPT_TRY(const auto withdrawn, federation::withdrawn_for(run.config, index, home));
+    HIPPOCRYPT_TRY_VOID(federation::erase_from_copy(copy, hospital.note_fields.patient, withdrawn));
+  }
   return {};
 }
 
@@ -42,6 +76,7 @@ Status record_hospital(const IntendedRun& run, const federation::HospitalNotes& 
       .has_ids = own.file.report.has_patients,
       .lacks_noise = !is_private(run.config.privacy) && !run.config.evaluation.only};
   HIPPOCRYPT_TRY(const auto used, record_reading(home, recorded, *own.participants.check.reading));
+  HIPPOCRYPT_TRY_VOID(erase_from_copies(run, own.index, home));
   return keep_begun_patients(run, hospital.name, used, run_folder);
 }
 
@@ -54,13 +89,17 @@ Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
     if (channel.stop()) return {};
     const auto own = run.notes.of(hospital);
     if (!own) continue;  // The run meets the same error, and reports it.
+    if (!run.resumed) {
+      HIPPOCRYPT_TRY_VOID(
+          federation::check_unit_fits_notes(run.config, hospital, (*own)->file.report));
+    }
     const federation::PatientCheck& check = (*own)->participants.check;
     if (!check.changed_ids.empty() && !run.config.privacy.allows_overlap)
       return Error{Errc::mismatch, check.changed_ids, ErrorReason::notes_overlap};
     for (const Notice& warning : check.warnings) channel.note(warning);
     has_real_notes |= check.reading != nullptr;
   }
-  return has_real_notes ? check_home_of_withdrawals(run, runs, channel) : Status{};
+  return has_real_notes ? check_home_of_withdrawals(run, runs) : Status{};
 }
 
 Status check_text_of_run(const IntendedRun& run, RunChannel& channel) {
@@ -81,17 +120,11 @@ Status check_text_of_run(const IntendedRun& run, RunChannel& channel) {
   return {};
 }
 
-Status record_patients(const IntendedRun& run, const std::filesystem::path& run_folder,
-                       RunChannel& channel) {
+Status record_patients(const IntendedRun& run, const std::filesystem::path& run_folder) {
   for (const std::size_t hospital : run.hospitals) {
     const auto own = run.notes.of(hospital);
-    if (!own || !(*own)->participants.check.reading) continue;
-    Status recorded = record_hospital(run, **own, run_folder);
-    if (recorded) continue;
-    if (run.config.privacy.ledger == federation::LedgerPlace::dataset) return recorded;
-    channel.note(Notice::warning(
-        "not_saved", "`withdraw` will find this run only if it is run in the same folder: " +
-                         recorded.error().detail));
+    if (own && (*own)->participants.check.reading)
+      HIPPOCRYPT_TRY_VOID(record_hospital(run, **own, run_folder));
   }
   return {};
 }

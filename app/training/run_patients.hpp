@@ -5,9 +5,9 @@
 
 namespace hippocrypt::app {
 
-/// Tells what is doubtful about the patients' IDs, and compares the ledger home with the
-/// withdrawals that the folders in `runs` have kept. Errors: mismatch (the IDs have changed), those
-/// of check_kept_withdrawals.
+/// Refuses a run that could not apply the withdrawals, or protect each patient. The folders in
+/// `runs` have kept their withdrawals. Errors: mismatch (the IDs are changed or missing, or the
+/// ledger home is another), those of check_unit_fits_notes and check_kept_withdrawals.
 Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
                       RunChannel& channel);
 
@@ -15,10 +15,9 @@ Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
 /// written it. Errors: those of check_public_text.
 Status check_text_of_run(const IntendedRun& run, RunChannel& channel);
 
-/// Records in the ledger home where the run is and whom it has read. A run without an account only
-/// warns if that fails. Errors: those of record_reading.
-Status record_patients(const IntendedRun& run, const std::filesystem::path& run_folder,
-                       RunChannel& channel);
+/// Records in the ledger home where the run is and whom it has read, so that `withdraw` finds it.
+/// Errors: those of record_reading and erase_from_copy.
+Status record_patients(const IntendedRun& run, const std::filesystem::path& run_folder);
 
 /// Tells how a simulation has divided its groups' patients, and keeps that for the report. Errors:
 /// those of save_partitions.

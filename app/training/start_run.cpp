@@ -245,7 +245,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(reservations_.name_run(folder));
     channel_.attach(folder_ = folder);
     HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
-    HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder, channel_));
+    HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder));
     HIPPOCRYPT_TRY_VOID(record_partitions(intended(), folder, channel_));
     list_internal_run(intended(), folder, channel_);
     std::error_code ignored;  // A run that trains again replaces its verdict.
@@ -373,6 +373,7 @@ Result<actors::RunResult> run_past_withdrawals(RunRequest request, RunOptions op
       return Error{Errc::cancelled, "a patient has withdrawn, so the run has stopped; resume " +
                                         folder->string() + " to continue without them"};
     }
+    options.allow_overlap = false;  // It has confirmed nothing about this withdrawal.
     // A `train` without a checkpoint has charged nothing, and begins again.
     if (request.kind == RunKind::train && !is_there(*folder / "checkpoints")) continue;
     options.resume = request.site ? run_name_of(*folder) : folder->string();

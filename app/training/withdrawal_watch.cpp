@@ -16,8 +16,12 @@ WithdrawalWatch::WithdrawalWatch(const federation::FederationConfig& config) : c
 void WithdrawalWatch::watch(const IntendedRun& run) {
   for (const std::size_t hospital : run.hospitals) {
     const auto own = run.notes.of(hospital);
-    if (!own || !(*own)->participants.check.reading || !(*own)->file.report.has_patients) continue;
+    if (!own || !(*own)->participants.check.reading) continue;
     std::vector<std::string>& ids = patients_[hospital];
+    if (!(*own)->file.report.has_patients) {
+      without_ids_.insert(hospital);
+      continue;
+    }
     for (const notes::Note& note : (*own)->file.notes) {
       if (ids.empty() || ids.back() != note.patient_id) ids.push_back(note.patient_id);
     }
@@ -31,9 +35,11 @@ bool WithdrawalWatch::has_withdrawal() {
   if (std::exchange(stamp_, stamp) == stamp) return has_withdrawal_;
   for (const auto& [hospital, ids] : patients_) {
     const auto withdrawn = federation::withdrawn_for(config_, hospital, home_);
-    has_withdrawal_ |= !withdrawn || std::ranges::any_of(ids, [&withdrawn](const std::string& id) {
-      return withdrawn->has_id(id);
-    });
+    if (withdrawn && withdrawn->empty()) continue;
+    has_withdrawal_ |= !withdrawn || without_ids_.contains(hospital) ||
+                       std::ranges::any_of(ids, [&withdrawn](const std::string& id) {
+                         return withdrawn->has_id(id);
+                       });
   }
   return has_withdrawal_;
 }

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,8 @@ class WithdrawalWatch {
 
   /// Remembers the patients of the run's real notes.
   void watch(const IntendedRun& run);
-  /// Returns whether any of them has withdrawn, or whether the withdrawals cannot be read. It reads
+  /// Returns whether any of them may have withdrawn, which is also so if they have no IDs or the
+  /// withdrawals cannot be read. It reads
   /// them only after they have changed. Any thread may call it.
   bool has_withdrawal();
 
@@ -26,7 +28,8 @@ class WithdrawalWatch {
   const federation::FederationConfig& config_;
   std::filesystem::path home_;
   std::map<std::size_t, std::vector<std::string>> patients_;  ///< by hospital
-  std::mutex mutex_;                                          // guards all below
+  std::set<std::size_t> without_ids_;
+  std::mutex mutex_;  // guards all below
   std::string stamp_;
   bool has_withdrawal_ = false;
 };

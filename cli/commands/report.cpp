@@ -2,6 +2,7 @@
 
 #include <iostream>
 
+#include "app/records/runs/known_withdrawals.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
@@ -22,7 +23,8 @@ struct ReportFlags {
 
 /// report.html in the run folder; where that cannot be written, as in a snapshot, RUN.html here.
 Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
-                                         const ReportFlags& flags, const std::string& page) {
+                                         const ReportFlags& flags, const std::string& page,
+                                         const app::KnownWithdrawals& withdrawals) {
   const std::string ending = flags.is_shareable ? "-shareable.html" : ".html";
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
   const auto history = federation::history_of_run(record, folder);
@@ -30,12 +32,12 @@ Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
   const Readers readers = may_leave ? Readers::usual : Readers::owner;
   const std::filesystem::path file =
       flags.out.empty() ? folder / ("report" + ending) : std::filesystem::path{flags.out};
-  const Status written = write_file_atomically(file, as_bytes(page), readers);
+  const Status written = withdrawals.write_quotations(file, as_bytes(page), readers);
   if (written) return file;
-  if (!flags.out.empty()) return written.error();
+  if (!flags.out.empty() || written.error().code == Errc::stale) return written.error();
   const std::filesystem::path here =
       std::filesystem::absolute(folder / "").parent_path().filename().string() + ending;
-  const Status written_here = write_file_atomically(here, as_bytes(page), readers);
+  const Status written_here = withdrawals.write_quotations(here, as_bytes(page), readers);
   if (written_here) return here;
   return written.error().with_detail(written.error().detail +
                                      "; choose another place with -o FILE");
@@ -43,12 +45,13 @@ Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
 
 Status report(const ReportFlags& flags) {
   HIPPOCRYPT_TRY(const Run run, Run::open(flags.run));
+  const app::KnownWithdrawals withdrawals{run.folder()};
   HIPPOCRYPT_TRY(const std::string page, run.report({flags.is_shareable, version_line()}));
   if (flags.out == "-") {
     std::cout << page;
     return {};
   }
-  HIPPOCRYPT_TRY(const auto file, write_page(run.folder(), flags, page));
+  HIPPOCRYPT_TRY(const auto file, write_page(run.folder(), flags, page, withdrawals));
   if (!flags.json) {
     std::cout << file.string() << '\n';
     return {};

@@ -37,22 +37,22 @@ Status check_withdraw_flags(const WithdrawFlags& flags) {
   return {};
 }
 
+Status confirm_withdrawal(const Withdrawal& request, bool prints_json) {
+  HIPPOCRYPT_TRY(const WithdrawalScope scope, find_scope(request));
+  HIPPOCRYPT_TRY(const PatientUses uses, find_uses(scope));
+  if (!prints_json) std::cout << preview_text(scope, uses) << std::flush;
+  return confirm_step(
+      fmt::format("Withdraw from {} for good, and erase what is stored?", scope.request.hospital),
+      "--yes");
+}
+
 Status withdraw(const WithdrawFlags& flags) {
   HIPPOCRYPT_TRY_VOID(check_withdraw_flags(flags));
   Withdrawal request{{}, flags.hospital, flags.patients, run_places()};
   request.places.insert(request.places.end(), flags.runs.begin(), flags.runs.end());
   HIPPOCRYPT_TRY(request.home, federation::ledger_home(flags.home));
-  HIPPOCRYPT_TRY(const WithdrawalScope scope, find_scope(std::move(request)));
-  HIPPOCRYPT_TRY(const PatientUses uses, find_uses(scope));
-  if (!flags.json) std::cout << uses_text(scope, uses) << std::flush;
-  if (!flags.yes) {
-    HIPPOCRYPT_TRY_VOID(confirm_step(
-        fmt::format("Withdraw from {} for good, and erase what is stored?", scope.request.hospital),
-        "--yes"));
-  }
-  HIPPOCRYPT_TRY(auto places, record_withdrawal(scope));
-  HIPPOCRYPT_TRY(auto erased, erase_stored_notes(scope, flags.queues));
-  const WithdrawalOutcome outcome{scope, uses, std::move(places), std::move(erased)};
+  if (!flags.yes) HIPPOCRYPT_TRY_VOID(confirm_withdrawal(request, flags.json));
+  HIPPOCRYPT_TRY(const WithdrawalOutcome outcome, withdraw_patients(request, flags.queues));
   print_either(flags.json, outcome_json(outcome), outcome_text(outcome));
   if (outcome.erased.failures.empty()) return {};
   const Error& first = outcome.erased.failures.front();

@@ -13,25 +13,28 @@
 namespace hippocrypt::cli {
 namespace {
 
-std::string account_use_text(const app::AccountUse& use) {
+std::string account_use_text(const app::AccountUse& use, bool states_epsilon) {
   std::string text;
   if (!use.cohorts.empty())
     text = fmt::format(" They are in the cohort {} of {}.", word_list(use.cohorts, "and"),
                        use.hospital);
   if (use.runs.empty()) return text + " No charged run of " + use.hospital + " has used this ID.";
   if (use.are_ids_in_doubt) text += " They may be in other cohorts under other IDs.";
+  text += fmt::format(" These runs may have used them: {}.", fmt::join(use.runs, ", "));
+  if (!states_epsilon) return text;
   const privacy::Guarantee& spent = use.spent;
-  return fmt::format("{} These runs may have used them: {}. {}", text, fmt::join(use.runs, ", "),
-                     privacy::withdrawal_sentences(spent.epsilon, spent.delta_total,
-                                                   spent.collusion, to_string(spent.unit)));
+  return text + ' ' +
+         privacy::withdrawal_sentences(spent.epsilon, spent.delta_total, spent.collusion,
+                                       to_string(spent.unit));
 }
 
-std::string patient_use_text(std::size_t number, const app::PatientUse& use) {
+std::string patient_use_text(std::size_t number, const app::PatientUse& use, bool states_epsilon) {
   std::string text = fmt::format(
       "Patient {} {}{}.", number, use.had_withdrawn ? "has withdrawn before, and " : "",
       use.is_on_record() ? "is on record"
                          : "is not on record; check that the ID is written as in the notes");
-  for (const app::AccountUse& account : use.accounts) text += account_use_text(account);
+  for (const app::AccountUse& account : use.accounts)
+    text += account_use_text(account, states_epsilon);
   if (!use.other_hospitals.empty()) {
     text += fmt::format(
         " The same ID is on record at {}, which this withdrawal does not concern; if that is the "
@@ -64,7 +67,7 @@ std::string counted(std::size_t count, const char* noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
-std::string recorded_text(const WithdrawalOutcome& outcome) {
+std::string recorded_text(const app::WithdrawalOutcome& outcome) {
   const app::Withdrawal& request = outcome.scope.request;
   std::string text;
   if (!outcome.places.accounts.empty()) {
@@ -78,8 +81,8 @@ std::string recorded_text(const WithdrawalOutcome& outcome) {
         request.hospital);
   }
   return app::wrap_text(fmt::format(
-      "{}Runs with the ledger home {} leave out notes under these IDs. They cannot recognise the "
-      "patients under other IDs, or without IDs.",
+      "{}Runs with the ledger home {} leave out notes under these IDs. They cannot recognise a "
+      "patient under another ID, so withdraw every ID that a patient has had.",
       text, request.home.string()));
 }
 
@@ -105,16 +108,15 @@ nlohmann::ordered_json patient_use_json(const app::PatientUse& use) {
   return json;
 }
 
-}  // namespace
-
-std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses& uses) {
+std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses& uses,
+                      bool states_epsilon) {
   std::string text;
   if (scope.names.size() > 1) {
     text = list_sentence("These names are taken for one hospital, with the same patient IDs",
                          {scope.names.begin(), scope.names.end()});
   }
   for (std::size_t i = 0; i < uses.patients.size(); ++i)
-    text += patient_use_text(i + 1, uses.patients[i]);
+    text += patient_use_text(i + 1, uses.patients[i], states_epsilon);
   const auto is_stopped = [](const app::KnownRun& run) {
     return run.is_unfinished && !run.is_running;
   };
@@ -132,10 +134,18 @@ std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses&
              names_of_runs(scope, is_stopped));
 }
 
-std::string outcome_text(const WithdrawalOutcome& outcome) {
+}  // namespace
+
+std::string preview_text(const app::WithdrawalScope& scope, const app::PatientUses& uses) {
+  return uses_text(scope, uses, /*states_epsilon=*/false);
+}
+
+std::string outcome_text(const app::WithdrawalOutcome& outcome) {
   const app::Erasure& erased = outcome.erased;
-  std::string text = recorded_text(outcome);
+  std::string text =
+      uses_text(outcome.scope, outcome.uses, /*states_epsilon=*/true) + recorded_text(outcome);
   for (const auto& file : erased.files) text += "deleted " + file.string() + '\n';
+  for (const auto& file : erased.copies) text += "removed their rows from " + file.string() + '\n';
   text += fmt::format("Searched {} and {}, and erased {} from review queues.\n",
                       counted(erased.run_folders, "run folder"), counted(erased.queues, "queue"),
                       counted(erased.review_cases, "case"));
@@ -159,7 +169,7 @@ std::string outcome_text(const WithdrawalOutcome& outcome) {
                     "from copies of run folders, and from backups.");
 }
 
-nlohmann::ordered_json outcome_json(const WithdrawalOutcome& outcome) {
+nlohmann::ordered_json outcome_json(const app::WithdrawalOutcome& outcome) {
   const auto& [scope, uses, places, erased] = outcome;
   auto patients = nlohmann::ordered_json::array();
   for (const app::PatientUse& use : uses.patients) patients.push_back(patient_use_json(use));
@@ -172,6 +182,7 @@ nlohmann::ordered_json outcome_json(const WithdrawalOutcome& outcome) {
           {"running", names_of_runs(scope, &app::KnownRun::is_running)},
           {"unfinished", names_of_runs(scope, &app::KnownRun::is_unfinished)},
           {"deleted", path_texts(erased.files)},
+          {"copies", path_texts(erased.copies)},
           {"review_cases", erased.review_cases},
           {"accounts", places.accounts},
           {"without_account", places.is_without_account},

@@ -5,23 +5,15 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "app/patients/patient_uses.hpp"
-#include "app/patients/stored_notes.hpp"
+#include "app/patients/withdraw_patients.hpp"
 
 namespace hippocrypt::cli {
 
-/// Says what was done with the patients' notes, and what a withdrawal cannot undo.
-std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses& uses);
+/// Says what was done with the patients' notes. It has no epsilon, which a run may still raise.
+std::string preview_text(const app::WithdrawalScope& scope, const app::PatientUses& uses);
 
-struct WithdrawalOutcome {
-  const app::WithdrawalScope& scope;
-  const app::PatientUses& uses;
-  app::WithdrawalPlaces places;
-  app::Erasure erased;
-};
-
-/// Says what was done, and what was not.
-std::string outcome_text(const WithdrawalOutcome& outcome);
-nlohmann::ordered_json outcome_json(const WithdrawalOutcome& outcome);
+/// Says the same with the epsilons, and what the withdrawal has and has not done.
+std::string outcome_text(const app::WithdrawalOutcome& outcome);
+nlohmann::ordered_json outcome_json(const app::WithdrawalOutcome& outcome);
 
 }  // namespace hippocrypt::cli

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from hippocrypt._parquet import parquet_lines, parquet_parts
 from hippocrypt._settings import flags_of, plain_scalar
+from hippocrypt._sites import frames_of_hospitals
 
 if TYPE_CHECKING:
     import pandas
@@ -146,9 +147,7 @@ def by_hospital(notes: Any, hospital: str | None) -> dict[str | None, Notes]:  #
     if is_frame(notes):
         notes = checked_frame(notes)
         if "hospital" in notes.columns:
-            if notes["hospital"].isna().any():
-                raise ValueError("the column 'hospital' has missing values; every note needs its hospital")
-            notes = dict(iter(notes.drop(columns="hospital").groupby(notes["hospital"].astype(str), sort=False)))
+            notes = frames_of_hospitals(notes, hospital)
     if not isinstance(notes, Mapping):
         return {hospital: notes}
     if not notes or hospital not in (None, *notes):

@@ -86,16 +86,11 @@ TEST_F(ReturningPatientsTest, AKnownIdMovesItsPatientAndAKnownTextNobody) {
   EXPECT_FALSE(second.is_in_doubt);
 }
 
-TEST_F(ReturningPatientsTest, ATenthOfKnownTextsRaisesADoubtAndAFifthStopsTheRun) {
-  for (const int returned : {20, 40}) {
-    const std::string home = std::to_string(returned);
-    read_for("one", patients_from(1000, 200), home);
-    const Outcome second =
-        read_for("two", with_returned(patients_from(2000, 200), 1000, returned), home);
-    EXPECT_THAT(second.left_out, testing::IsEmpty());
-    EXPECT_TRUE(second.is_in_doubt);
-    EXPECT_EQ(second.is_refused, returned == 40);
-  }
+TEST_F(ReturningPatientsTest, ATenthOfKnownTextsStopsTheRun) {
+  read_for("one", patients_from(1000, 200));
+  const Outcome second = read_for("two", with_returned(patients_from(2000, 200), 1000, 20));
+  EXPECT_THAT(second.left_out, testing::IsEmpty());
+  EXPECT_TRUE(second.is_in_doubt && second.is_refused);
 }
 
 TEST_F(ReturningPatientsTest, TextsThatOnlyAnEarlierReleaseHasRecordedStillRaiseADoubt) {

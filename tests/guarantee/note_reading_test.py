@@ -80,7 +80,7 @@ class OptionsTest(ReadingTest):
     def test_a_doubt_is_a_warning_where_no_guarantee_rests_on_the_patient(self) -> None:
         self.write_similar_ids()
         self.write_config("federation.toml", {"st-anna": "notes.csv"},
-                          'unit = "note"\nnoise_multiplier = 2\nexpected_lot = 1\nsampling_rate = 0.02')
+                          'unit = "note"\nnoise_multiplier = 2\nexpected_lot = 1\nsampling_rate = 0.02\nledger = "run"')
         config = self.folder / "federation.toml"
         config.write_text(config.read_text().replace("patients = 50\n", ""))
         for command in (("eval", "perplexity", "--model", str(MODEL), "--text", "notes.csv"),

@@ -1,14 +1,18 @@
 """A withdrawal reaches every place that the program has put a note in, and says what it could not reach."""
 
 import json
+import re
 import shutil
+import signal
 import sqlite3
+import subprocess
 import time
 import unittest
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
-from front_end import FrontEndTest
+from front_end import FrontEndTest, Terminal
+from program import MODEL
 from released_test import ReleasedTest
 from yearly_registry import write_export
 
@@ -102,6 +106,95 @@ class Places(WithdrawalTest):
         rows = json.loads(self.succeed("ledger", "export", "first", "--format=json"))
         self.assertEqual([row["mechanism"] for row in rows].count("withdrawal"), 1)
         self.assertIn("anna: 1 patient has withdrawn", self.succeed("budget", "first"))
+
+    def test_the_copies_that_python_keeps_lose_the_rows_of_the_patient(self) -> None:
+        def write_copy(ward: str) -> str:
+            rows = ({"Fall": f"P{n}", "site": ("lung", "colon")[n % 2], "text": f"Specimen {n} of {ward}."}
+                    for n in range(100))
+            (self.folder / "runs/.notes").mkdir(parents=True, exist_ok=True)
+            (self.folder / f"runs/.notes/{ward}.jsonl").write_text("".join(json.dumps(row) + "\n" for row in rows))
+            return f"--notes=runs/.notes/{ward}.jsonl"
+
+        for ward in ("north", "south"):
+            self.finish("init", write_copy(ward), "--patient=Fall", "--label=site", "--effort=quick", "--rounds=3",
+                        f"--hospital={ward}", *PRIVATE, "-o", f"{ward}.toml")
+            self.finish("train", f"{ward}.toml", "--allow-overlap")
+        self.assertIn("removed their rows from", self.withdraw("P17", "--hospital=north"))
+        self.assertEqual([self.files_with(f"Specimen {one}") for one in ("17 of north", "17 of south")],
+                         [[], ["south.jsonl"]])
+        self.assertEqual(len((self.folder / "runs/.notes/north.jsonl").read_text().splitlines()), 99)
+        self.assertNotIn("may have trained", self.finish("eval", "classification", "--run=north"))
+        write_copy("north")
+        self.finish("train", "north.toml", "--set=privacy.budget=20")
+        self.assertEqual(self.files_with("Specimen 17 of north"), [])
+
+
+class DuringOtherWork(WithdrawalTest):
+    def test_the_epsilon_covers_a_run_that_ends_while_the_question_is_open(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("first", "one", "--hospital=anna", *PRIVATE)
+        terminal = Terminal(self, "withdraw", "P17")
+        while "for good" not in terminal.shown:
+            self.assertTrue(terminal.read_more(), terminal.shown)
+        self.train("second", "one", "--hospital=anna", "--budget=20", *PRIVATE)
+        terminal.answer("yes\n")
+        self.assertEqual(terminal.wait(), 0, terminal.shown)
+        (stated,) = re.findall(r"with epsilon ([\d.]+)", " ".join(terminal.shown.split()))
+        self.assertGreater(float(stated), 10)
+
+    def test_a_run_that_is_scoring_its_result_quotes_no_withdrawn_patient(self) -> None:
+        rows = (f"P{n},{'test' if n < 20 else 'train'},Specimen {n} of the {('lung', 'colon')[n % 2]}.,Benign.\n"
+                for n in range(50))
+        (self.folder / "pairs.csv").write_text("patient_id,split,input,answer\n" + "".join(rows))
+        self.finish("init", "--notes=pairs.csv", "--model", MODEL, "--hospital=anna", "--epsilon=8", "--patients=50",
+                    "--rounds=1", "--effort=quick", "--set=adapter.blocks=last:1", "--set=adapter.frozen_factor=[]",
+                    "--set=task.max_answer_tokens=4", "--set=training.max_note_tokens=40", "-o", "run.toml")
+        run = self.start("train", "run.toml", "--yes")
+        while run.poll() is None and not (self.folder / "runs/run/adapter/privacy_statement.json").exists():
+            time.sleep(0.005)
+        run.send_signal(signal.SIGSTOP)
+        withdrawal = self.start("withdraw", *(f"P{n}" for n in range(20)), "--yes")
+        with suppress(subprocess.TimeoutExpired):  # The stopped run may hold the ledger's lock.
+            withdrawal.wait(3)
+        run.send_signal(signal.SIGCONT)
+        for process in (run, withdrawal):
+            errors = process.communicate()[1]
+            self.assertEqual(process.returncode, 0, errors)
+        self.assertEqual(self.files_with("Specimen "), [])
+
+
+class Refusals(WithdrawalTest):
+    def test_a_run_that_cannot_recognise_the_patient_does_not_begin(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("first", "one", "--hospital=anna", *PRIVATE)
+        self.withdraw("P17")
+        texts = [line.split(",")[2] for line in (self.folder / "one.csv").read_text().splitlines()[1:]]
+        exports = {"prefix": ("patient_id", "CASE-{},Later:"), "renamed": ("patient_id", "Q{},"),
+                   "unnamed": ("ward", "east,")}
+        for name, (column, start) in exports.items():
+            rows = (f"{start.format(n)}{text},{('lung', 'colon')[n % 2]}\n" for n, text in enumerate(texts))
+            (self.folder / f"{name}.csv").write_text(f"{column},text,site\n" + "".join(rows))
+            self.finish("init", f"--notes={name}.csv", "--label=site", "--effort=quick", "--rounds=3", "--internal",
+                        "--patient=" + ("none" if name == "unnamed" else column), "-o", f"{name}.toml")
+            self.assertIn("may hold patients who have withdrawn", self.refusal("train", f"{name}.toml"))
+        self.finish("train", "unnamed.toml", "--allow-overlap")
+        other_home = {"HIPPOCRYPT_HOME": str(self.folder / "other")}
+        self.assertIn("have withdrawn in another ledger home", self.refusal("train", "prefix.toml", **other_home))
+        self.assertIn("an account in another ledger home",
+                      self.refusal("train", "first.toml", "--internal", "--runs=elsewhere", **other_home))
+
+    def test_an_account_does_not_protect_single_notes_that_have_patient_ids(self) -> None:
+        self.write_notes("notes.csv")
+        privacy = 'unit = "note"\nnoise_multiplier = 2\nexpected_lot = 1\nsampling_rate = 0.02'
+        self.write_config("run.toml", {"anna": "notes.csv"}, privacy)
+        config = self.folder / "run.toml"
+        config.write_text(config.read_text().replace("patients = 50\n", ""))
+        for flags in ((), ('--set=hospital.anna.notes={path="notes.csv", patient="none"}',)):
+            self.assertIn("has patient IDs in the field 'patient_id'", self.refusal("train", "run.toml", *flags))
+        self.succeed("study", "create", "ward", "--aggregator=localhost:8443", "--hospital=anna", "--model", MODEL,
+                     "--task=text", "--epsilon=8", "--patients=100", "--patient=none")
+        self.assertIn("has patient IDs", self.finish("study", "accept", "ward.invitation", "--folder=anna", "--yes",
+                                                     "--name=anna", "--notes=notes.csv", "--model", MODEL, code=2))
 
 
 class ReleasedWithdrawal(WithdrawalTest):

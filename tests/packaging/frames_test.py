@@ -20,7 +20,7 @@ from scratch import SOURCE
 # isort: split
 import hippocrypt
 from hippocrypt import HippocryptError, HippocryptWarning, Round, Run
-from hippocrypt._notes import NoteFiles
+from hippocrypt._notes import NoteFiles, by_hospital
 from hippocrypt._settings import toml_of
 
 CONFIG = f"""
@@ -54,6 +54,12 @@ class Frames(ModuleScratch):
 
     def train(self, notes: object, **options: Any) -> Run:  # noqa: ANN401
         return hippocrypt.train("one.toml", notes=notes, on_round=None, **options)
+
+    def test_spellings_of_a_site_are_one_hospital(self) -> None:
+        notes = self.notes.assign(hospital=["Zürich", "ZÜRICH ", "7", "07.0"] * 25)
+        self.assertEqual([(name, len(self.pandas.DataFrame(rows))) for name, rows in by_hospital(notes, None).items()],
+                         [("Zürich", 50), ("7", 50)])
+        self.assertEqual(list(by_hospital(notes, "zürich")), ["zürich"])
 
     def test_a_run_classifies_and_scores_a_frame_that_is_not_kept(self) -> None:
         labelled = self.notes.assign(label=["kurz", "lang"] * 50).set_index("patient_id")

@@ -63,7 +63,8 @@ Status save_examples(const std::filesystem::path& run_folder, const ModelExample
   if (!examples.answers.empty()) json["answers"] = examples.answers;
   json["version"] = examples_format.version;
   const auto text = json.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
-  return write_file_atomically(run_folder / examples_file, as_bytes(text), Readers::owner);
+  return examples.withdrawals.write_quotations(run_folder / examples_file, as_bytes(text),
+                                               Readers::owner);
 }
 
 Result<std::optional<ModelExamples>> load_examples(const std::filesystem::path& run_folder) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "app/records/runs/known_withdrawals.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {
@@ -52,6 +53,7 @@ struct ModelExamples {
   std::map<std::string, std::size_t> totals = {};  ///< by kind of error
   std::vector<ComparedAnswer> answers = {};
   std::size_t withdrawn = 0;  ///< counts the documents that were scored and may not be quoted
+  KnownWithdrawals withdrawals = {};  ///< when the quoted notes were chosen
 };
 
 inline constexpr std::size_t most_shown_errors = 20;  ///< of each kind
@@ -64,7 +66,7 @@ struct ErrorGroup {
 /// Returns at most `most` distinct errors of each kind. They point into `examples`.
 std::vector<ErrorGroup> error_groups(const ModelExamples& examples, std::size_t most);
 
-/// Keeps only the errors that a page shows. Errors: io.
+/// Keeps only the errors that a page shows. Errors: those of write_quotations.
 Status save_examples(const std::filesystem::path& run_folder, const ModelExamples& examples);
 /// Returns nothing for a run without any. Errors: io, malformed, unsupported (another version).
 Result<std::optional<ModelExamples>> load_examples(const std::filesystem::path& run_folder);

@@ -7,6 +7,7 @@
 
 #include "app/records/runs/run_summary.hpp"
 #include "base/file.hpp"
+#include "federation/client/data/note_copies.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
@@ -102,7 +103,10 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
                        true};
   }
   if (has_texts || chosen == nullptr) return std::nullopt;
-  if (chosen->report.count_of("withdrawn") > 0) {
+  // `withdraw` takes the patient's rows out of the Python module's copies.
+  const bool is_erased_copy =
+      federation::keeps_withdrawals(run_folder) && !federation::note_copies_of(hospital).empty();
+  if (chosen->report.count_of("withdrawn") > 0 || is_erased_copy) {
     return NotesChange{.sentence = fmt::format(
                            "{} of {} differ from those that the run began with, and the "
                            "withdrawals on record do not explain that; restore the file, repeat "

@@ -6,6 +6,7 @@
 
 #include "base/file.hpp"
 #include "base/short_hashes.hpp"
+#include "federation/client/data/hidden_withdrawals.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/data/returning_patients.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -61,11 +62,10 @@ class CohortSelector {
     leave_out_withdrawn();
     Reading reading{.notes = selected_.digests};
     if (file_.report.has_patients) reading.id_forms = usual_id_forms(file_.notes);
-    if (config_.privacy.ledger == LedgerPlace::dataset && file_.report.has_patients) {
+    if (has_account() && file_.report.has_patients)
       HIPPOCRYPT_TRY_VOID(divide_into_cohorts(reading.id_forms));
-    } else if (is_real && !withdrawn_.empty()) {
-      HIPPOCRYPT_TRY_VOID(warn_of_unknown_ids(reading.id_forms));
-    }
+    if (is_real && !withdrawn_.empty() && selected_.check.changed_ids.empty())
+      HIPPOCRYPT_TRY_VOID(check_withdrawals_apply(reading));
     reading.used = selected_.digests;
     if (is_real) selected_.check.reading = std::make_shared<const Reading>(std::move(reading));
     if (file_.notes.size() == all_notes) return std::move(selected_);
@@ -82,6 +82,8 @@ class CohortSelector {
   }
 
  private:
+  bool has_account() const { return config_.privacy.ledger == LedgerPlace::dataset; }
+
   /// Removes each note for whose position `reason_for` returns a finding.
   template <class ReasonFor>
   void leave_out(const ReasonFor& reason_for) {
@@ -106,20 +108,19 @@ class CohortSelector {
     });
   }
 
-  Status warn_of_unknown_ids(const IdForms& forms) {
-    IdForms known;
-    for (const std::string& name : privacy::names_with_readings(home_)) {
-      HIPPOCRYPT_TRY(const IdForms own, recorded_id_forms(home_, name));
-      known.insert(known.end(), own.begin(), own.end());
+  Status check_withdrawals_apply(const Reading& reading) {
+    const char* cause = "is read without patient IDs";
+    if (file_.report.has_patients) {
+      HIPPOCRYPT_TRY(
+          const bool has_other_ids,
+          may_hide_withdrawals(home_, has_account() ? hospital_.name : "", withdrawn_, reading));
+      if (!has_other_ids) return {};
+      cause = "has other patient IDs than earlier exports";
     }
-    if (file_.report.has_patients && !are_new_id_forms(forms, known)) return {};
-    selected_.check.warnings.push_back(Notice::warning(
-        "withdrawals_unchecked",
-        fmt::format("{} {}, so this run cannot leave out the patients who have withdrawn; give "
-                    "the patients their IDs, or remove those who have withdrawn from the export",
-                    hospital_.notes_name(),
-                    file_.report.has_patients ? "has IDs of another form than all earlier exports"
-                                              : "is read without patient IDs")));
+    selected_.check.changed_ids = fmt::format(
+        "{} {}, so it may hold patients who have withdrawn; read it with the IDs that they had, or "
+        "remove their notes and confirm that with --allow-overlap",
+        hospital_.notes_name(), cause);
     return {};
   }
 
@@ -203,11 +204,11 @@ class CohortSelector {
                    const IdForms& forms) {
     HIPPOCRYPT_TRY(const IdForms known_forms, recorded_id_forms(home_, hospital_.name));
     const bool has_new_form = new_ids >= fewest_changed_ids && are_new_id_forms(forms, known_forms);
-    HIPPOCRYPT_TRY(const IdStability stability,
-                   has_new_form ? Result<IdStability>{IdStability::changed}
-                                : stability_of_ids(home_, hospital_.name, key, members,
-                                                   selected_.digests, new_ids));
-    if (stability == IdStability::stable) return {};
+    if (!has_new_form) {
+      HIPPOCRYPT_TRY(const bool have_returned, have_patients_returned(home_, hospital_.name, key,
+                                                                      members, selected_.digests));
+      if (!have_returned) return {};
+    }
     const std::string cause =
         has_new_form
             ? fmt::format("the patient IDs in {} have another form than in earlier exports",
@@ -219,14 +220,7 @@ class CohortSelector {
     const bool has_unlisted_cohort =
         !std::ranges::all_of(earlier, [this](const auto& one) { return is_listed(one); });
     if (has_other_cohort) doubt_ids(cause);
-    if (!members.withdrawn().empty()) {
-      selected_.check.warnings.push_back(Notice::warning(
-          "withdrawals_unchecked",
-          cause +
-              ", so a patient who has withdrawn is left out only if they have their earlier ID"));
-    }
-    if (stability == IdStability::changed &&
-        (has_unlisted_cohort || !members.withdrawn().empty())) {
+    if (has_unlisted_cohort || !members.withdrawn().empty()) {
       selected_.check.changed_ids = fmt::format(
           "{}, so returning patients could {}; export them with the IDs that they had, or accept "
           "that with --allow-overlap",

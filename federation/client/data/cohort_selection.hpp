@@ -19,7 +19,8 @@ namespace hippocrypt::federation {
 struct PatientCheck {
   std::shared_ptr<const Reading> reading = {};  ///< is null unless the notes are real
   std::vector<Notice> warnings = {};
-  std::string changed_ids = {};  ///< refuses the run, unless privacy.allows_overlap is set
+  /// Says why changed or missing IDs refuse the run, unless privacy.allows_overlap is set.
+  std::string changed_ids = {};
 };
 
 struct SelectedPatients {

@@ -88,10 +88,10 @@ class TextPairs {
 
 }  // namespace
 
-Result<IdStability> stability_of_ids(const std::filesystem::path& home, const std::string& hospital,
-                                     const privacy::HomeKey& key,
-                                     const privacy::CohortMembers& members,
-                                     std::span<const NoteDigest> notes, std::size_t new_ids) {
+Result<bool> have_patients_returned(const std::filesystem::path& home, const std::string& hospital,
+                                    const privacy::HomeKey& key,
+                                    const privacy::CohortMembers& members,
+                                    std::span<const NoteDigest> notes) {
   HIPPOCRYPT_TRY(const auto stored, privacy::TextIndex::read(home, hospital));
   const privacy::TagKeys keys{key};
   const privacy::TextIndex present = index_of_notes(keys, notes);
@@ -112,11 +112,7 @@ Result<IdStability> stability_of_ids(const std::filesystem::path& home, const st
       pairs.add_mixed(text, patient);
     }
   }
-  if (!pairs.exceed_chance()) return IdStability::stable;
-  const std::size_t compared = members.size() == 0 ? new_ids : std::min(new_ids, members.size());
-  const bool has_changed =
-      std::min(pairs.mixed(), new_ids) >= fewest_changed_ids && 5 * pairs.mixed() >= compared;
-  return has_changed ? IdStability::changed : IdStability::doubtful;
+  return pairs.exceed_chance();
 }
 
 }  // namespace hippocrypt::federation

@@ -92,6 +92,10 @@ bool WithdrawnPatients::has_id(std::string_view id) const {
          });
 }
 
+bool WithdrawnPatients::has_keyed_id(std::uint64_t id) const {
+  return !empty() && privacy::has_tag(state_->ids, id);
+}
+
 std::optional<std::string> id_within(const std::string& pattern, std::string_view id) {
   const auto found = inner_id(RE2{pattern, RE2::Quiet}, id);
   return found ? std::optional{std::string{*found}} : std::nullopt;

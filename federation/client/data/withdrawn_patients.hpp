@@ -33,6 +33,8 @@ class WithdrawnPatients {
 
   bool empty() const { return state_ == nullptr; }
   bool has_id(std::string_view id) const;
+  /// Takes the keyed hash of TagKeys::patient.
+  bool has_keyed_id(std::uint64_t id) const;
 
  private:
   struct State;
