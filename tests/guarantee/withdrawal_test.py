@@ -183,6 +183,16 @@ class Refusals(WithdrawalTest):
         self.assertIn("an account in another ledger home",
                       self.refusal("train", "first.toml", "--internal", "--runs=elsewhere", **other_home))
 
+    def test_a_release_of_embeddings_leaves_the_patient_out_or_is_refused(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("first", "one", "--hospital=anna", *PRIVATE)
+        self.withdraw("P17")
+        rows = "".join(f"P{n},train,Seen again after {n} days.\n" for n in range(15, 20))
+        (self.folder / "later.csv").write_text("patient_id,split,text\n" + rows)
+        embed = ("embed", "--model", MODEL, "--tokens=4", "--epsilon=8", "--notes=later.csv", "-o", "release")
+        self.assertIn("may hold patients who have withdrawn", self.refusal(*embed, "--patient=none"))
+        self.assertIn("4 sequences", self.succeed(*embed))
+
     def test_an_account_does_not_protect_single_notes_that_have_patient_ids(self) -> None:
         self.write_notes("notes.csv")
         privacy = 'unit = "note"\nnoise_multiplier = 2\nexpected_lot = 1\nsampling_rate = 0.02'
