@@ -21,8 +21,8 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
                    "State that these patients were never trained on: `join` needs it once, when "
                    "the hospital has no privacy account yet");
   command.add_flag("--allow-overlap", flags.allow_overlap,
-                   "Begin although another account may have the same patients, or the patient "
-                   "IDs have changed; later statements warn of it");
+                   "Begin although another account may have the same patients, or their IDs are "
+                   "missing or have changed; later statements warn of it");
   if (command.get_name() != "join") {
     command.add_flag("--allow-not-private", flags.allow_not_private,
                      "Run although the base, the start or a model that touched the notes was "

@@ -95,7 +95,9 @@ class PatientHistory(FrontEndTest):
         notes += [(person, person.notes[0]) for person in active[:renamed]]
         self.export = self.write_export(name, notes)
         self.init_year(name, self.export)
-        said = self.said("train", f"{name}.toml")
+        if renamed:
+            self.assertIn("--allow-overlap", self.said("train", f"{name}.toml", code=1))
+        said = self.said("train", f"{name}.toml", *(["--allow-overlap"] if renamed else []))
         used = fresh + active[:renamed + unnoticed]
         self.assertEqual(int(re.findall(r"(\d+) patients", said)[0]), len(used), said)
         self.assertIn(f"anna, cohort {name}: this run takes its epsilon from 0.0000", said)
@@ -160,8 +162,8 @@ class PatientHistory(FrontEndTest):
         notes = [(person, f"Jar K{person.number}K is another one, of the {person.site()}.") for person in self.people]
         self.said("init", "--notes", self.write_export("elsewhere", notes), *TASK, "--internal", "-o", "elsewhere.toml")
         self.assertIn("have withdrawn in another ledger home",
-                      self.said("train", "elsewhere.toml", HIPPOCRYPT_HOME=other))
-        shutil.rmtree(self.folder / "runs/elsewhere")
+                      self.said("train", "elsewhere.toml", code=1, HIPPOCRYPT_HOME=other))
+        self.assertFalse((self.folder / "runs/elsewhere").exists())
 
     # The checks after each event follow.
 
