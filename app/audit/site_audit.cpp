@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "actors/in_process_model.hpp"
+#include "app/inference/session/adapter_source.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/oracle_factory.hpp"
@@ -114,6 +115,7 @@ federation::FederationConfig without_account(federation::FederationConfig config
 
 Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
                                            const std::filesystem::path& adapter, std::size_t most) {
+  HIPPOCRYPT_TRY_VOID(check_base_model(adapter.string(), options.config.model.path.string()));
   federation::RunNotes notes{options.config};
   SiteAuditOptions local = options;
   local.config.encryption.oracle = federation::OracleKind::plain_fp32;

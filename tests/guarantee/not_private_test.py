@@ -8,10 +8,10 @@ import re
 import shutil
 import subprocess
 import unittest
-import urllib.request
 
 from front_end import PATIENCE_S, FrontEndTest, Terminal
 from program import PROGRAM, SOURCE
+from served import TOKEN_FLAG, token_opener
 
 MARK = "hippocrypt-model:not-private-own"
 INIT = ("init", f"--model={SOURCE}/data/encoder", "--hospital=st-anna", "--effort=quick", "--set=training.recipe=3")
@@ -50,10 +50,15 @@ class NotPrivateTest(FrontEndTest):
         self.succeed("eval", "classification", "--run=own", "--errors=errors.csv")
         self.assertIn(",hippocrypt_origin\n", (self.folder / "errors.csv").read_text())
 
-        service = self.start("serve", "--run=own", "--port=0")
+        self.succeed("merge", "--adapter=own", "-o", "merged")
+        shutil.copytree(self.folder / "runs/own/adapter", self.folder / "bare",
+                        ignore=shutil.ignore_patterns("privacy_statement.json"))
+        for source in ("--run=own", "--model=merged", "--adapter=bare"):
+            self.assertIn("--token-file", self.refusal("serve", source, "--port=0"))
+        service = self.start("serve", TOKEN_FLAG, "--run=own", "--port=0")
         assert service.stdout is not None
         address = re.findall(r"http://\S+", service.stdout.readline())[0]
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+        with token_opener(self.folder).open(
                 f"{address}/v1/classify", b'{"text": "Reports fever."}') as answer:
             self.assertEqual(json.load(answer)["rows"][0]["hippocrypt_origin"], MARK)
 
