@@ -9,6 +9,7 @@
 
 #include "app/common/quantities.hpp"
 #include "app/embedding/release_history.hpp"
+#include "app/embedding/withdrawn_notes.hpp"
 #include "app/records/runs/forward_accounts.hpp"
 #include "base/file.hpp"
 #include "base/matrix.hpp"
@@ -244,9 +245,10 @@ Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const OnNot
   HIPPOCRYPT_TRY(const auto params, mechanism_of(flags, embedding.cols()));
   notes::ReadOptions reading = flags.reading;
   reading.needs_patients = false;  // The guarantee is by note.
-  HIPPOCRYPT_TRY(const auto notes,
+  HIPPOCRYPT_TRY(auto notes,
                  federation::load_note_sequences(flags.notes, federation::text_codec(bundle),
                                                  released_split(flags), flags.tokens, reading));
+  HIPPOCRYPT_TRY_VOID(leave_out_withdrawn(notes, flags.notes, flags.hospital));
   tell(Notice::info("notes_read", flags.notes + ": " + notes::describe_patients(notes.reading)));
   for (const auto& warning : notes::reading_warnings(notes.reading, flags.notes)) tell(warning);
   HIPPOCRYPT_TRY_VOID(make_release_folder(flags.out));
