@@ -156,6 +156,7 @@ Result<Deidentifier::Patient*> Deidentifier::patient(const std::string& patient_
 Status Deidentifier::learn(const std::string& patient_id, std::string_view text) {
   HIPPOCRYPT_TRY(Patient * known, patient(patient_id));
   HIPPOCRYPT_TRY_VOID(find_identifiers(text, &known->names, {.finders = options_.finders}));
+  if (known->surrogates) languages_.add(text);
   return {};
 }
 
@@ -230,7 +231,8 @@ Status Deidentifier::replace_note(const std::string& patient_id, std::span<NoteT
   }
   if (known->surrogates && !texts.empty()) {
     known->language = &date_language_of(texts.front().text);
-    known->is_day_first = options_.day_first || shows_other_language(texts.front().text);
+    known->is_day_first = options_.day_first || 2 * languages_.foreign > languages_.judged ||
+                          shows_other_language(texts.front().text);
   }
   const bool has_parts = texts.size() > 1;
   if (has_parts) add_quotations(texts, latest);

@@ -69,6 +69,7 @@ class Deidentifier {
 
   ReplaceOptions options_;
   std::map<std::string, Patient> patients_;
+  LanguageCounts languages_;  ///< of the learned texts, for notes that are too short to tell
 };
 
 }  // namespace hippocrypt::privacy
