@@ -20,8 +20,8 @@ class WithdrawalWatch {
   /// Remembers the patients of the run's real notes.
   void watch(const IntendedRun& run);
   /// Returns whether any of them may have withdrawn, which is also so if they have no IDs or the
-  /// withdrawals cannot be read. It reads
-  /// them only after they have changed. Any thread may call it.
+  /// withdrawals cannot be read. It reads them only after they have changed. Any thread may call
+  /// it.
   bool has_withdrawal();
 
  private:

@@ -119,6 +119,7 @@ class Places(WithdrawalTest):
             self.finish("init", write_copy(ward), "--patient=Fall", "--label=site", "--effort=quick", "--rounds=3",
                         f"--hospital={ward}", *PRIVATE, "-o", f"{ward}.toml")
             self.finish("train", f"{ward}.toml", "--allow-overlap")
+        shutil.copy(self.folder / "runs/.notes/north.jsonl", self.folder / "runs/.notes/north.jsonl.tmp.1")
         self.assertIn("removed their rows from", self.withdraw("P17", "--hospital=north"))
         self.assertEqual([self.files_with(f"Specimen {one}") for one in ("17 of north", "17 of south")],
                          [[], ["south.jsonl"]])

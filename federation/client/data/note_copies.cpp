@@ -6,6 +6,8 @@
 #include <ranges>
 
 #include "base/file.hpp"
+#include "base/file_lock.hpp"
+#include "base/folder_entries.hpp"
 #include "task/notes/reading/field_names.hpp"
 
 namespace hippocrypt::federation {
@@ -35,6 +37,14 @@ std::string patient_of_row(const std::string& line, std::string_view option) {
   return id.is_string() ? id.get<std::string>() : id.dump();
 }
 
+/// A rewrite that was killed leaves a part of the copy under a temporary name.
+Status remove_unfinished_rewrites(const std::filesystem::path& copy) {
+  for (const auto& file : folder_entries(copy.parent_path())) {
+    if (file.string().starts_with(copy.string() + ".tmp.")) HIPPOCRYPT_TRY_VOID(remove_file(file));
+  }
+  return {};
+}
+
 }  // namespace
 
 bool is_note_copy(const std::filesystem::path& file) {
@@ -52,6 +62,9 @@ std::vector<std::filesystem::path> note_copies_of(const HospitalConfig& hospital
 Result<bool> erase_from_copy(const std::filesystem::path& file, const std::string& patient_option,
                              const WithdrawnPatients& withdrawn) {
   if (withdrawn.empty() || !is_there(file)) return false;
+  // Otherwise a run that begins could put back the rows that `withdraw` has just removed.
+  HIPPOCRYPT_TRY(const FileLock lock, FileLock::take(file.parent_path() / ".lock"));
+  HIPPOCRYPT_TRY_VOID(remove_unfinished_rewrites(file));
   std::ifstream rows{file, std::ios::binary};
   HIPPOCRYPT_TRY(AtomicFile kept, AtomicFile::create(file, Readers::owner));
   bool has_erased = false;
