@@ -12,6 +12,7 @@
 #include "app/records/report/reported_view.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/run_summary.hpp"
+#include "app/training/internal_run.hpp"
 #include "app/training/stopped_result.hpp"
 #include "base/file.hpp"
 #include "federation/adapter/early_end.hpp"
@@ -83,6 +84,17 @@ void warn_of_untrained_output(const model::LoraAdapter& adapter, const OnNotice&
                        "changes no answer; only a new run can train one"));
 }
 
+/// An internal run that builds on a study goes only a part of the way from its start.
+Status keep_near_start(const std::filesystem::path& folder, const model::ModelConfig& shape,
+                       model::LoraAdapter& adapter) {
+  const auto config = config_of_run(folder, {});
+  if (!config || !config->privacy.keeps_start) return {};
+  HIPPOCRYPT_TRY(const auto start,
+                 model::load_lora_adapter(folder / federation::start_folder, shape));
+  shrink_to_start(*config, start, adapter);
+  return {};
+}
+
 /// A `train` that ran out of budget may have left the scores of another result.
 Status write_scores(const StoppedResult& chosen, const std::filesystem::path& file) {
   if (!chosen.evaluation) return is_there(file) ? remove_file(file) : Status{};
@@ -94,7 +106,8 @@ Status write_kept_adapter(const ModelOptions& kept, const StoppedResult& chosen,
                           const std::filesystem::path& target) {
   HIPPOCRYPT_TRY(const auto shape, model::open_config(kept.model));
   HIPPOCRYPT_TRY(const auto files, read_run_checkpoint(kept.adapter, shape, chosen.values));
-  HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, kept.adapter, shape));
+  HIPPOCRYPT_TRY(auto adapter, model::expect_lora_adapter(files, kept.adapter, shape));
+  HIPPOCRYPT_TRY_VOID(keep_near_start(target.parent_path(), shape, adapter));
   warn_of_untrained_output(adapter, kept.on_notice);
   HIPPOCRYPT_TRY_VOID(copy_adapter_record(kept, target));
   HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, kept.model, target));

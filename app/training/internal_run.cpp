@@ -41,10 +41,8 @@ void list_internal_run(const IntendedRun& run, const std::filesystem::path& run_
   }
 }
 
-void shrink_to_start(const federation::FederationConfig& config, federation::LocalSite& site,
-                     std::vector<float>& values) {
-  const model::LoraAdapter start = site.trainer().adapter_of(site.start_values());
-  model::LoraAdapter trained = site.trainer().adapter_of(values);
+void shrink_to_start(const federation::FederationConfig& config, const model::LoraAdapter& start,
+                     model::LoraAdapter& trained) {
   const double share = own_share(config);
   shrink_values(start.head().values(), share, trained.head().values());
   for (std::size_t block = start.first_block(); block < start.blocks(); ++block) {
@@ -57,6 +55,12 @@ void shrink_to_start(const federation::FederationConfig& config, federation::Loc
         shrink_values(before.a.values(), share, after.a.values());
     }
   }
+}
+
+void shrink_to_start(const federation::FederationConfig& config, federation::LocalSite& site,
+                     std::vector<float>& values) {
+  model::LoraAdapter trained = site.trainer().adapter_of(values);
+  shrink_to_start(config, site.trainer().adapter_of(site.start_values()), trained);
   model::gather<float>(trained, federation::trainable_of(config.adapter.mode), values);
 }
 

@@ -11,6 +11,8 @@ void list_internal_run(const IntendedRun& run, const std::filesystem::path& run_
                        RunChannel& channel);
 
 /// Moves the trained values back, so that they go only own_share() of the way from the start.
+void shrink_to_start(const federation::FederationConfig& config, const model::LoraAdapter& start,
+                     model::LoraAdapter& trained);
 void shrink_to_start(const federation::FederationConfig& config, federation::LocalSite& site,
                      std::vector<float>& values);
 

@@ -76,6 +76,17 @@ class OwnModelTest(FrontEndTest):
         runs = json.loads((file.parent / "adapter/privacy_statement.json").read_text())["runs"]
         self.assertEqual([run["run"] for run in runs], [study["run"], "study-own"])
 
+    def test_finish_keeps_an_own_model_as_near_its_start_as_train_does(self) -> None:
+        self.write_study("st-anna")
+        self.finish("simulate", "federation.toml", "--set", "privacy.ledger=run")
+        self.finish("train", "federation.toml", "--internal", "--set=adapter.start=runs/study", "--set=run.name=own")
+        run = self.folder / "runs/own"
+        trained = (run / "adapter/adapter_model.safetensors").read_bytes()
+        shutil.rmtree(run / "adapter")
+        (run / "run.json").write_text(json.dumps(self.read("runs/own/run.json") | {"status": "running"}))
+        self.finish("finish", "own")
+        self.assertEqual((run / "adapter/adapter_model.safetensors").read_bytes(), trained)
+
     def test_a_simulation_needs_the_hospital_and_a_comparison_of_version_1_is_read(self) -> None:
         self.write_study("st-anna", "riverside")
         self.finish("simulate", "federation.toml", "--set", "privacy.ledger=run")

@@ -122,6 +122,16 @@ class BaseModelTest(AdapterTest):
             self.assertRegex(self.generate("--run", "study", "--model", model)[1],
                              f"^warning: the adapter {ADAPTER} .*{self.folder}/base, .* {model}, .* its {what};")
 
+    def test_a_replaced_base_model_is_used_only_if_it_is_named(self) -> None:
+        self.train(task=TASK)
+        for file, what in (("tokenizer.json", "tokenizer"), ("model.safetensors", "weights and tokenizer")):
+            shutil.copy(OTHER_MODEL / file, self.folder / "base")
+            for command in (("classify", "notes.jsonl", "--run=study", "-o", "out"), ("serve", "--run=study"),
+                            ("eval", "classification", "--run=study"), ("merge", "--adapter", ADAPTER, "-o", "out")):
+                self.assertIn(f"in its {what}; restore", self.refusal(*command))
+        self.assertFalse((self.folder / "out").exists())
+        self.assertIn("may be meaningless", self.generate("--run=study", "--model=base")[1])
+
     def export_messages(self, model: str) -> str:
         process = self.start("adapter", "export", "--model", model, "--adapter", ADAPTER, "--peft", "out")
         errors = process.communicate()[1]
