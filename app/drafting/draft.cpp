@@ -13,6 +13,7 @@
 #include "app/settings/load_config.hpp"
 #include "app/settings/planned_count.hpp"
 #include "federation/adapter/adapter_statement.hpp"
+#include "federation/client/data/patient_unit.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/common/settings/row.hpp"
 #include "model/files/open_weights.hpp"
@@ -241,6 +242,8 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
   if (options.is_study) add_study_defaults(options);
 
   HIPPOCRYPT_TRY(Draft draft, first_draft(options, inherited, redraft, survey));
+  for (const std::size_t hospital : draft.config.all_hospitals())
+    HIPPOCRYPT_TRY_VOID(federation::check_no_ignored_ids(draft.config, hospital));
   if (!options.is_study) HIPPOCRYPT_TRY_VOID(check_part_has_server(draft.config));
   HIPPOCRYPT_TRY(
       draft, settle_partition(options, derives_patients, std::move(draft), redraft, user, survey));
