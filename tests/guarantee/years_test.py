@@ -266,16 +266,17 @@ class PublicText(YearsTest):
         return ("init", "--notes=one.csv", "--label-file=one-registry.csv", "--label=site", "--effort=quick",
                 "--patients=100", *flags)
 
-    def test_text_of_few_patients_stays_behind_and_the_card_lists_the_rest(self) -> None:
+    def test_a_table_of_patients_is_refused_and_the_card_lists_public_names(self) -> None:
         rows = "".join(f"P{i},lung,bronchial cancer{' in a lighthouse keeper' * (i == 3)}\n" for i in range(9))
         (self.folder / "billing.csv").write_text("MRN,value,description\n" + rows)
         self.assertIn("names patients in its column 'MRN'",
-                      self.finish(*self.init("--names=billing.csv", "--epsilon=8", "--practice")))
+                      self.refusal(*self.init("--names=billing.csv", "--epsilon=8", "--practice")))
+        (self.folder / "names.csv").write_text("value,name\nlung,bronchial cancer\n")
+        self.finish(*self.init("--names=names.csv", "--epsilon=8", "--practice"))
         self.finish("train", "study.toml")
         card = (self.folder / "runs/study/adapter/README.md").read_text()
         self.assertIn("lung: bronchial cancer", card)
         self.assertIn("No privacy account was charged", card)
-        self.assertNotIn("lighthouse", card + (self.folder / "study.toml").read_text())
 
     def test_no_public_text_repeats_a_note_of_this_year_or_an_earlier_one(self) -> None:
         rare = "The keeper of the lighthouse has had a purple tongue ever since the last regatta."
