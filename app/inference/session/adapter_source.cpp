@@ -93,19 +93,6 @@ std::vector<std::string> base_model_names(const std::filesystem::path& adapter,
   return names;
 }
 
-/// Says how the model differs from the adapter's base model. The result is empty if it does not.
-std::string base_model_difference(const std::string& adapter, const KnownRecord& record,
-                                  const std::string& spec) {
-  if (!record) return {};
-  const std::string what = model::sample_difference(record->base_sample, model::sample_model(spec));
-  if (what.empty()) return {};
-  const std::string& base = record->base_name.empty() ? record->base_path : record->base_name;
-  return fmt::format(
-      "the adapter {} was trained on {}, but is used with {}, which differs from that model in its "
-      "{}",
-      adapter, shown(base, most_shown_base_bytes), shown(spec, most_shown_base_bytes), what);
-}
-
 Result<std::string> find_base_model(const std::string& adapter) {
   HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(adapter));
   const auto names = base_model_names(adapter, record);
@@ -139,10 +126,14 @@ Result<std::string> find_base_model(const std::string& adapter) {
 Status check_base_model(const std::string& adapter, const std::string& spec) {
   if (adapter.empty()) return {};
   HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(adapter));
-  const std::string difference = base_model_difference(adapter, record, spec);
-  if (difference.empty()) return {};
-  return Error{Errc::mismatch,
-               difference + "; restore the base model, or name a copy of it with --model"};
+  if (!record) return {};
+  const std::string what = model::sample_difference(record->base_sample, model::sample_model(spec));
+  if (what.empty()) return {};
+  return Error{
+      Errc::mismatch,
+      fmt::format("the adapter {} was trained on a base model that differs from the present {} in "
+                  "its {}; restore that model, or name a copy of it with --model",
+                  adapter, shown(spec, most_shown_base_bytes), what)};
 }
 
 Result<ModelOptions> with_whole_base_model(ModelOptions options) {
@@ -220,12 +211,18 @@ Result<task::TaskConfig> recorded_task(const ModelOptions& options) {
 
 Result<model::AdapterFolder> open_adapter(const ModelOptions& options) {
   HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(options.adapter));
-  const std::string difference = base_model_difference(options.adapter, record, options.model);
+  const std::string difference =
+      record ? model::sample_difference(record->base_sample, model::sample_model(options.model))
+             : "";
   if (!difference.empty() && options.on_notice) {
+    const std::string& base = record->base_name.empty() ? record->base_path : record->base_name;
     options.on_notice(Notice::warning(
         "other_base_model",
-        fmt::format("{}; the results may be meaningless, so give the right model with --model",
-                    difference)));
+        fmt::format(
+            "the adapter {} was trained on {}, but is used with {}, which differs from that "
+            "model in its {}; the results may be meaningless, so give the right model with --model",
+            options.adapter, shown(base, most_shown_base_bytes),
+            shown(options.model, most_shown_base_bytes), difference)));
   }
   HIPPOCRYPT_TRY(const auto config, model::open_config(options.model));
   if (!is_run_checkpoint(options.adapter)) return model::read_adapter_for(config, options.adapter);
