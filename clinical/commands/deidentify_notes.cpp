@@ -44,8 +44,12 @@ Result<privacy::ReplaceOptions> options_of(const DeidentifyFlags& flags) {
   return options;
 }
 
-/// Says which labels or annotations seem to hold names, and what to do.
-void warn_of_names(const std::set<std::string>& fields) {
+/// Says which IDs or labels seem to hold names, and what to do.
+void warn_of_names(std::set<std::string> fields) {
+  if (fields.erase(patient_field) > 0) {
+    print_notice(
+        Notice::warning("names_left", "patient_id holds names; put numbers in their place"));
+  }
   if (fields.empty()) return;
   print_notice(Notice::warning(
       "names_left", fmt::format("{} {} names and {} not searched; to mask them, add --fields {}",

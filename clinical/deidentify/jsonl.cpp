@@ -148,13 +148,13 @@ bool is_id_field(std::string_view name, const IdFieldTest& is_id) {
   return name == "patient_id" || name == "note_id" || (is_id && is_id(name));
 }
 
-/// Returns the fields of this sort that are not searched, and in which a name stands.
+/// Returns the IDs, labels and annotations that are not searched, and in which a name stands.
 std::vector<std::string> fields_with_names(Json& note, std::span<const std::string> more_fields,
-                                           const IdFieldTest& is_of_sort) {
+                                           const IdFieldTest& is_id) {
   std::vector<std::string> found;
   for (auto& [name, value] : note.items()) {
-    if (!is_of_sort(name) || is_among(more_fields, name) || repeats_completion(note, name))
-      continue;
+    if (!is_annotation(name) && !is_id_field(name, is_id)) continue;
+    if (is_among(more_fields, name) || repeats_completion(note, name)) continue;
     bool has_name = false;
     const Status ignored = visit_other_strings(
         name, value, [&](const std::string&, Json& text, std::string_view) -> Status {
@@ -170,15 +170,18 @@ std::vector<std::string> fields_with_names(Json& note, std::span<const std::stri
   return found;
 }
 
-Status check_ids(Json& note, std::span<const std::string> more_fields, const IdFieldTest& is_id) {
-  const auto named = fields_with_names(
-      note, more_fields, [&is_id](std::string_view name) { return is_id_field(name, is_id); });
-  if (named.empty()) return {};
-  const std::string field = shown(named.front());
-  return Error{
-      Errc::invalid_config,
-      fmt::format("{} holds a name, but IDs are not masked; put numbers in their place, or add {}",
-                  field, field == "patient_id" ? "--patient none" : "--fields " + field)};
+/// Refuses an ID among the `named` fields, unless it is a code such as "st-anna-17".
+Status check_ids(const Json& note, std::span<const std::string> named) {
+  for (const std::string& field : named) {
+    const std::string id = note.at(field).dump();
+    if (is_annotation(field) || (std::ranges::any_of(id, is_digit) && !id.contains(' '))) continue;
+    return Error{
+        Errc::invalid_config,
+        fmt::format(
+            "{} holds a name, but IDs are not masked; put numbers in their place, or add {}",
+            shown(field), field == "patient_id" ? "--patient none" : "--fields " + shown(field))};
+  }
+  return {};
 }
 
 /// Makes offsets into a cue and its text offsets into the text.
@@ -345,7 +348,6 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
   LineTexts all;
   HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, all.collector(true, prepare)));
   HIPPOCRYPT_TRY_VOID(for_each_other_value(note, all, is_id, all.collector(false, {})));
-  HIPPOCRYPT_TRY_VOID(check_ids(note, more_fields, is_id));
   HIPPOCRYPT_TRY_VOID(search_personal_values(all));
   mark_quoted_facts(note, all);
   const std::vector<std::string> with_offsets = fields_with_offsets(note);
@@ -373,7 +375,8 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
       result.removed.push_back(name);
   }
   for (const std::string& name : result.removed) note.erase(name);
-  result.named = fields_with_names(note, more_fields, is_annotation);
+  result.named = fields_with_names(note, more_fields, is_id);
+  HIPPOCRYPT_TRY_VOID(check_ids(note, result.named));
   result.line = print(note);
   result.report = print({{"line", number}, {"fields", fields}});
   return result;

@@ -21,7 +21,7 @@ struct LineResult {
   std::string line;    ///< without a line break
   std::string report;  ///< a JSON object: spans and residuals by field, without any of the text
   std::vector<std::string> searched;  ///< those of `more_fields` that the line has
-  std::vector<std::string> named;     ///< labels and annotations that seem to hold a name
+  std::vector<std::string> named;     ///< IDs and labels that seem to hold a name
   std::vector<std::string> removed;   ///< fields with offsets into a text that has changed
 };
 

@@ -101,6 +101,8 @@ TEST_F(DeidentifyProgramTest, MovesOffsetsOrSaysThatTheyAreRemoved) {
 TEST_F(DeidentifyProgramTest, MasksNamesInOtherFieldsAndRefusesThemInIds) {
   write("named.jsonl", R"({"patient_id":"Elin Qorvath","text":"Well."})");
   expect_failure(run("named.jsonl"), 2, {"named.jsonl:1: patient_id holds a name"});
+  write("coded.jsonl", R"({"patient_id":"st-anna-17","text":"Well."})");
+  EXPECT_THAT(succeeded(run("coded.jsonl")).err, HasSubstr("warning: patient_id holds names"));
   write("notes.jsonl", R"({"note_id":"Dr. Ann Lee","author":"Dr. Karen Hill","text":"Well."})");
   expect_failure(run("notes.jsonl"), 2, {"--fields note_id"});
   succeeded(run("notes.jsonl --fields note_id"));

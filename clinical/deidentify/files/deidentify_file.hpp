@@ -35,7 +35,7 @@ struct DeidentifyTotals {
   std::uint64_t notes = 0;
   privacy::IdentifierCounts identifiers;
   std::set<std::string> searched;             ///< those of the job's fields that a note has
-  std::set<std::string> named;                ///< labels and annotations that seem to hold names
+  std::set<std::string> named;                ///< IDs and labels that seem to hold names
   std::uint64_t from_rtf = 0, from_html = 0;  ///< texts that were converted
   std::set<std::string> removed;              ///< fields with offsets, where the text has changed
   std::uint64_t without_offsets = 0;          ///< notes that lost such a field
