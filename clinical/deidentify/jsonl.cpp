@@ -138,10 +138,11 @@ std::string patient_of(const Json& note) {
   return id->is_number() ? id->dump() : id->is_string() ? id->get<std::string>() : std::string{};
 }
 
-/// Returns whether a field holds what a model should learn, so that masking could destroy it.
+/// Returns whether a field labels the note or divides a file, so that masking could destroy it.
 bool is_annotation(std::string_view name) {
-  return is_one_of(offset_fields, name) || name == "links" || name == "relations" ||
-         name == "speciality";
+  static constexpr std::string_view others[] = {"links", "relations", "speciality", "hospital",
+                                                "site"};
+  return is_one_of(offset_fields, name) || is_one_of(others, name);
 }
 
 bool is_id_field(std::string_view name, const IdFieldTest& is_id) {

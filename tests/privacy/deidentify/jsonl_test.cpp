@@ -85,14 +85,14 @@ TEST_F(JsonlTest, OffsetsThatCannotMoveAreRemoved) {
 TEST_F(JsonlTest, OtherFieldsLoseNamesAndDatesButKeepCodes) {
   const std::string line =
       R"({"author":"Dr. Karen Hill","by":{"rn":["Ann Lee"]},"dob":"1950-03-04",)"
-      R"("code":"44054006","label":"Dr. Bob Stone","text":""})";
+      R"("code":"44054006","label":"Dr. Bob Stone","site":"st-anna","text":""})";
   const auto plain = deidentify_line(line, 1, tags).value();
   EXPECT_EQ(plain.line, R"({"author":"Dr. [NAME]","by":{"rn":["[NAME]"]},"dob":"[DATE 1950]",)"
-                        R"("code":"44054006","label":"Dr. Bob Stone","text":""})");
-  EXPECT_THAT(plain.named, testing::ElementsAre("label"));
+                        R"("code":"44054006","label":"Dr. Bob Stone","site":"st-anna","text":""})");
+  EXPECT_THAT(plain.named, testing::ElementsAre("label", "site"));
   const std::vector<std::string> more{"label", "room"};
   const auto searched = deidentify_line(line, 1, tags, more).value();
-  EXPECT_THAT(searched.named, testing::IsEmpty());
+  EXPECT_THAT(searched.named, testing::ElementsAre("site"));
   EXPECT_THAT(searched.searched, testing::ElementsAre("label"));
   EXPECT_THAT(searched.line, HasSubstr(R"("label":"Dr. [NAME]")"));
 }
