@@ -20,10 +20,10 @@ PRIVATE = ("--epsilon=8", "--patients=300", "--accept-found")
 
 
 class WithdrawalTest(FrontEndTest):
-    def train(self, run: str, export: str, *flags: str) -> str:
+    def train(self, run: str, export: str, *flags: str, starting: tuple[str, ...] = ()) -> str:
         self.finish("init", f"--notes={export}.csv", f"--label-file={export}-registry.csv", "--label=site",
                     "--effort=quick", "--rounds=3", "-o", f"{run}.toml", *flags)
-        return " ".join(self.finish("train", f"{run}.toml").split())
+        return " ".join(self.finish("train", f"{run}.toml", *starting).split())
 
     def queue(self, run: str, export: str, *flags: str) -> None:
         self.finish("classify", f"{export}.csv", f"--run={run}", "--accuracy=0.999", *flags)
@@ -74,7 +74,7 @@ class Places(WithdrawalTest):
             text = (self.folder / f"north{name}.csv").read_text()
             (self.folder / f"masked{name}.csv").write_text(text.replace("\nP", "\nQ"))
         self.train("north", "north", "--hospital=north", *PRIVATE)
-        self.train("south", "south", "--hospital=south", *PRIVATE)
+        self.train("south", "south", "--hospital=south", *PRIVATE, starting=("--allow-overlap",))
         self.train("masked", "masked", "--internal")
         for run in ("south", "masked"):
             self.queue(run, run)
@@ -141,7 +141,8 @@ class DuringOtherWork(WithdrawalTest):
         terminal.answer("yes\n")
         self.assertEqual(terminal.wait(), 0, terminal.shown)
         (stated,) = re.findall(r"with epsilon ([\d.]+)", " ".join(terminal.shown.split()))
-        self.assertGreater(float(stated), 10)
+        (account,) = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"]
+        self.assertAlmostEqual(float(stated), account["epsilon"], places=3)
 
     def test_a_run_that_is_scoring_its_result_quotes_no_withdrawn_patient(self) -> None:
         rows = (f"P{n},{'test' if n < 20 else 'train'},Specimen {n} of the {('lung', 'colon')[n % 2]}.,Benign.\n"
