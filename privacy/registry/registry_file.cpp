@@ -22,7 +22,8 @@
 namespace hippocrypt::privacy {
 namespace {
 
-constexpr std::chrono::seconds patience{10};
+/// All hospitals of a simulation write their heads here at every step, and SQLite's lock is unfair.
+constexpr std::chrono::seconds patience{120};
 constexpr std::size_t max_marker_bytes = 4096;
 constexpr std::string_view marker_start = "hippocrypt account ";
 constexpr std::uint64_t marker_version = 1;
