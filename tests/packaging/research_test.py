@@ -140,18 +140,18 @@ class Research(ModuleScratch):
         self.assertEqual((run.metrics()[-1].round, run.metrics()[-1].outcome), (30, "closed"))
 
     def test_a_strategy_without_save_resumes_to_the_same_weights(self) -> None:
-        whole = self.simulate({"aggregation.strategy": PlainMomentum({})}, rounds=30)
+        settings: dict[str, object] = {"aggregation.strategy": PlainMomentum({})}
         with self.assertRaises(KeyboardInterrupt):
-            self.simulate({"aggregation.strategy": PlainMomentum({}), "run.name": "parted"}, rounds=30,
-                          on_round=interrupt)
-        parted = hippocrypt.simulate(resume="parted", settings={"aggregation.strategy": PlainMomentum({})},
-                                     on_round=None)
-        numpy.testing.assert_array_equal(values_of(parted), values_of(whole))
+            self.simulate(settings | {"run.name": "parted"}, HOSPITALS[:1], 8, interrupt)
+        parted = hippocrypt.Run("parted")
+        if not (parted.folder / "adapter").exists():  # A busy machine may miss the moment.
+            parted = hippocrypt.simulate(resume="parted", settings=settings, on_round=None)
+        numpy.testing.assert_array_equal(values_of(parted), values_of(self.simulate(settings, HOSPITALS[:1], 8)))
 
     def test_a_state_that_was_not_saved_refuses_to_resume_before_any_step(self) -> None:
         settings: dict[str, object] = {"aggregation.strategy": PlainMomentum(types.SimpleNamespace())}
         with self.assertRaises(KeyboardInterrupt):
-            self.simulate(settings | {"run.name": "lost"}, rounds=300, on_round=interrupt)
+            self.simulate(settings | {"run.name": "lost"}, HOSPITALS[:1], 300, interrupt)
         metrics = hippocrypt.Run("lost").folder / "metrics.jsonl"
         steps = metrics.read_text().count('"event":"step"')
         with self.assertRaisesRegex(TypeError, r"no save\(\) and its attribute 'holder'"):

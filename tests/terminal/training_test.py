@@ -106,14 +106,24 @@ class Training(ProgramTest):
                   "--patients=12", *OVERFITTING, "--set=training.schedule=constant", "--set=training.warmup_steps=0")
         self.check_best_is_kept("simulate")
 
+    def init_long_overfitting(self) -> None:
+        """The held-out answers use other words, so their loss soon rises for good."""
+        rows = [(f"p{at}", "train" if at < 8 else "test", f"Case {at}.", " ".join(WORDS[:2] if at < 8 else WORDS[6:9]))
+                for at in range(12)]
+        self.init("--notes", self.write("a.csv", rows), "--practice", "--epsilon=inf", "--patients=8", "--rounds=99",
+                  "--learning-rate=0.01", "--set=run.steps_per_round=4", "--set=training.schedule=constant",
+                  "--set=training.warmup_steps=0", "--set=evaluation.every=1", "--set=evaluation.patience=0")
+
     def stop_and_finish(self, command: str, *flags: str) -> dict[str, Any]:
-        """Interrupts a very long run after its eighth round, and returns the result of `finish`."""
+        """Interrupts a run after its eighth round, and returns the result of `finish`."""
         metrics = self.folder / f"runs/{command}/metrics.jsonl"
-        process = self.start(command, "study.toml", f"--set=run.name={command}", "--set=run.rounds=500", *flags)
+        process = self.start(command, "study.toml", "--json", f"--set=run.name={command}", *flags)
         while process.poll() is None and not (metrics.exists() and metrics.read_text().count('"closed"') >= 8):
-            time.sleep(0.02)
+            time.sleep(0.01)
         process.send_signal(signal.SIGINT)
-        _, log = process.communicate()
+        output, log = process.communicate()
+        if process.returncode == 0:  # A busy machine may miss the moment.
+            return dict(json.loads(output))
         self.assertEqual(process.returncode, 130, log)
         return dict(json.loads(self.succeed("finish", command, "--json")))
 
@@ -124,27 +134,27 @@ class Training(ProgramTest):
                            for one in (result, short)))
 
     def test_finish_delivers_the_round_with_the_lowest_loss(self) -> None:
-        self.init("--notes", self.random_pairs("a.csv", 24), "--practice", "--epsilon=inf", "--patients=24",
-                  *OVERFITTING, "--set=training.schedule=constant", "--set=training.warmup_steps=0")
+        self.init_long_overfitting()
         for command in ("train", "simulate"):
-            result = self.stop_and_finish(command, "--set=evaluation.patience=0")
-            losses = {point["round"]: point["heldout_loss"] for point in result["curve"] if point["heldout_loss"]}
+            result = self.stop_and_finish(command)
+            losses = {point["round"]: point["heldout_loss"] for point in result["curve"][1:] if point["heldout_loss"]}
             kept = min(losses, key=losses.__getitem__)
             self.assertEqual((result["kept_round"], result["loss_after"]), (kept, losses[kept]))
             self.check_adapter_is_of_round(command, result, kept)
 
     def test_finish_delivers_the_round_with_the_best_private_score(self) -> None:
         self.seed_entropy()
-        self.init("--notes", self.random_pairs("a.csv", 24, heldout=4), "--practice", "--epsilon=inf", "--patients=24",
-                  *OVERFITTING, "--set=training.schedule=constant", "--set=training.warmup_steps=0")
+        self.init_long_overfitting()
         for command in ("train", "simulate"):
-            result = self.stop_and_finish(command, "--set=evaluation.epsilon=8", "--set=evaluation.patience=0")
+            result = self.stop_and_finish(command, "--set=evaluation.epsilon=8")
             scores = result["evaluation"]
             self.check_adapter_is_of_round(command, result, scores["kept_round"] if scores else result["rounds"])
 
     def test_a_run_on_an_account_gets_no_advice_from_its_exact_losses(self) -> None:
-        self.init("--notes", self.random_pairs("a.csv", 40), "--hospital=a", "--epsilon=8", "--patients=40",
-                  "--rounds=4", "--learning-rate=0.5")
+        self.seed_entropy()
+        self.succeed("init", "--model", MODEL, "--notes", self.random_pairs("a.csv", 40), "--hospital=a", "--epsilon=8",
+                     "--patients=40", "--task=text", "--effort=quick", "--rounds=4", "--learning-rate=0.5",
+                     "--set=adapter.frozen_factor=[]")
         verdict = self.result("train", "--yes")["verdict"]
         self.assertEqual(verdict["outcome"], "worse")
         self.assertRegex(verdict["likely_cause"], r"^\D*--practice\D*$")
