@@ -162,6 +162,8 @@ class DraftingTest(ProgramTest):
     def test_a_run_does_not_resume_with_another_division(self) -> None:
         self.by_init(RUN | {"notes": self.write_table("all.csv", range(80)), "partition_by": "part", "hospitals": 2})
         self.succeed("simulate", "study.toml", "--set=run.rounds=1", "--set=run.steps_per_round=1")
+        record = self.folder / "runs/study/run.json"
+        record.write_text(json.dumps(json.loads(record.read_text()) | {"status": "interrupted"}))
         file = self.folder / "runs/study/partition.json"
         file.write_text(begun := file.read_text().replace('"eye"', '"EYE"'))
         self.assertIn("divided differently", self.refusal("simulate", "--resume", "study"))
