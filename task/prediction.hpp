@@ -82,6 +82,7 @@ struct Prediction {
   /// In the order of task.labels; none for a blank document. Those of a field sum to 1, except
   /// with multi_label.
   std::vector<double> probabilities = {};
+  double label_threshold = 0.5;  ///< With multi_label, the labels above it are chosen.
   std::vector<WindowLabels> by_window = {};
   /// A model with links also gives the marked mentions of an annotated note its own links.
   std::vector<notes::Mention> linked_marks = {};

@@ -165,7 +165,7 @@ Result<std::vector<FieldAnswer>> Model::classify_case(std::span<const std::strin
     FieldAnswer answer{field.column(), {}, {}};
     for (std::size_t i = field.first; i < field.first + field.size; ++i)
       answer.probabilities.push_back({field.value_of(pipeline.task().labels[i]), all[i]});
-    for (const std::size_t i : task::chosen_labels(field.of(all), field.multi_label)) {
+    for (const std::size_t i : task::chosen_labels(result, field)) {
       answer.values.push_back(answer.probabilities[i].label);
       if (const auto found = app::find_evidence(result, field.first + i)) {
         answer.evidence.push_back({answer.values.back(),

@@ -101,7 +101,10 @@ Prediction combine_notes(const TaskConfig& task, std::span<const Prediction> not
   }
   for (const LabelField& field : label_fields(task))
     std::ranges::copy(combine_field(field, notes), std::back_inserter(all.probabilities));
-  for (const Prediction& note : notes) all.doubtful_fields |= note.doubtful_fields;
+  for (const Prediction& note : notes) {
+    all.doubtful_fields |= note.doubtful_fields;
+    all.label_threshold = std::min(all.label_threshold, note.label_threshold);
+  }
   all.evidence = likeliest_evidence(notes);
   return all;
 }

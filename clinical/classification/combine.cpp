@@ -42,23 +42,29 @@ void combine_windows(const TaskConfig& task, std::span<const Document> documents
   }
 }
 
-std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label) {
+std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label,
+                                       double threshold) {
   if (!multi_label && !probabilities.empty()) {
     const auto likeliest = std::ranges::max_element(probabilities);
     return {static_cast<std::size_t>(likeliest - probabilities.begin())};
   }
   std::vector<std::size_t> chosen;
   for (std::size_t i = 0; i < probabilities.size(); ++i) {
-    if (probabilities[i] > 0.5) chosen.push_back(i);
+    if (probabilities[i] > threshold) chosen.push_back(i);
   }
   return chosen;
 }
 
+std::vector<std::size_t> chosen_labels(const Prediction& answer, const LabelField& field) {
+  return chosen_labels(field.of(answer.probabilities), field.multi_label, answer.label_threshold);
+}
+
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities,
-                                       const TaskConfig& task) {
+                                       const TaskConfig& task, double threshold) {
   std::vector<std::size_t> chosen;
   for (const LabelField& field : label_fields(task)) {
-    for (const std::size_t place : chosen_labels(field.of(probabilities), field.multi_label))
+    for (const std::size_t place :
+         chosen_labels(field.of(probabilities), field.multi_label, threshold))
       chosen.push_back(field.first + place);
   }
   return chosen;

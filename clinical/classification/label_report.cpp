@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "clinical/classification/label_outcome.hpp"
 #include "task/scoring/measure.hpp"
@@ -15,7 +16,8 @@ LabelOutcome outcome_of_model(const ScoredModel& model, std::span<const notes::N
   // The documents are the cases in which any field is known, in the same order.
   for (std::size_t at = 0; LabelCase & one : known.cases) {
     while (model.documents.at(at).note != &notes[one.note]) ++at;
-    one.predict(field.of(model.predictions[at].probabilities), field.multi_label);
+    one.predict(field.of(model.predictions[at].probabilities), field.multi_label,
+                model.predictions[at].label_threshold);
   }
   return {model.name, std::move(known)};
 }

@@ -181,9 +181,9 @@ class LabelTally {
 
 }  // namespace
 
-void LabelCase::predict(std::span<const double> predicted, bool multi_label) {
+void LabelCase::predict(std::span<const double> predicted, bool multi_label, double threshold) {
   probabilities.assign(predicted.begin(), predicted.end());
-  chosen = chosen_labels(probabilities, multi_label);
+  chosen = chosen_labels(probabilities, multi_label, threshold);
   leave_out_unannotated(multi_label);
 }
 

@@ -22,7 +22,7 @@ struct LabelCase {
   std::vector<std::size_t> unannotated = {};         ///< labels that the note says nothing about
 
   /// Takes the probabilities of the field, and chooses among them.
-  void predict(std::span<const double> predicted, bool multi_label);
+  void predict(std::span<const double> predicted, bool multi_label, double threshold = 0.5);
   /// Takes the unannotated labels out of the prediction. Without multi_label, the others share
   /// their probability, and the likeliest of them is chosen.
   void leave_out_unannotated(bool multi_label);

@@ -49,7 +49,7 @@ void LabelTask::count(const Request& request, const Document& document,
                       const Prediction& prediction, std::span<double> counts) const {
   if (prediction.probabilities.empty()) return;
   count_fields(request.task, *document.note, counts, [&](const LabelField& field, LabelCase& one) {
-    one.predict(field.of(prediction.probabilities), field.multi_label);
+    one.predict(field.of(prediction.probabilities), field.multi_label, prediction.label_threshold);
   });
 }
 

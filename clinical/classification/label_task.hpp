@@ -1,6 +1,7 @@
 #pragma once
 // Asks for the labels of a document. A subclass says how a model learns and chooses them.
 
+#include "task/config/label_fields.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::task {
@@ -34,10 +35,13 @@ void combine_windows(const TaskConfig& task, std::span<const Document> documents
                      Predictions& results);
 
 /// Returns the places of the chosen labels, ascending: the likeliest (of equals the first), or with
-/// multi_label all above one half. Returns none for no probabilities.
-std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label);
+/// multi_label all above the threshold. Returns none for no probabilities.
+std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label,
+                                       double threshold = 0.5);
+/// Does the same for one field of an answer, by the answer's threshold.
+std::vector<std::size_t> chosen_labels(const Prediction& answer, const LabelField& field);
 /// Does the same for each field of the task.
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities,
-                                       const TaskConfig& task);
+                                       const TaskConfig& task, double threshold);
 
 }  // namespace hippocrypt::task

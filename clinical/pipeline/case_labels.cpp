@@ -26,7 +26,7 @@ task::Predictions predictions_by_case(const task::TaskConfig& task,
 void choose_labels(const task::TaskConfig& task, NoteResult& result) {
   for (const task::LabelField& field : label_fields(task)) {
     const auto probabilities = field.of(result.probabilities);
-    const auto chosen = task::chosen_labels(probabilities, field.multi_label);
+    const auto chosen = task::chosen_labels(result, field);
     for (std::size_t i = 0; i < probabilities.size(); ++i) {
       const bool is_chosen = std::ranges::binary_search(chosen, i);
       if (!is_chosen && !field.multi_label) continue;
@@ -39,7 +39,8 @@ void choose_labels(const task::TaskConfig& task, NoteResult& result) {
   }
   for (const task::WindowLabels& window : result.by_window) {
     auto& labels = result.window_labels.emplace_back();
-    for (const std::size_t i : task::chosen_labels(window.probabilities, task))
+    for (const std::size_t i :
+         task::chosen_labels(window.probabilities, task, result.label_threshold))
       if (!task::is_no_value(task.labels[i]))
         labels.push_back({task.labels[i], as_in_table(window.probabilities[i])});
   }

@@ -54,7 +54,7 @@ nlohmann::ordered_json delivered_field(const task::TaskConfig& task, const task:
     const task::NoteLabels truth = labels_of(*one.note, task, field);
     blank += truth.is_blank ? 1U : 0U;
     unlisted += truth.outside > 0 ? 1U : 0U;
-    const auto chosen = task::chosen_labels(field.of(one.answer.probabilities), field.multi_label);
+    const auto chosen = task::chosen_labels(one.answer, field);
     for (const std::size_t i : truth.known)
       by_value[field.value_of(task.labels[field.first + i])].add(
           {0, std::ranges::binary_search(chosen, i)});
@@ -90,8 +90,10 @@ Result<AnsweredCases> answer_known_cases(const Pipeline& pipeline,
   AnsweredCases cases;
   for (const task::Document& one : asked) {
     const task::Prediction& own = *known.at(one.note);
-    cases.push_back(
-        {one.note, {.probabilities = own.probabilities, .doubtful_fields = own.doubtful_fields}});
+    cases.push_back({one.note,
+                     {.probabilities = own.probabilities,
+                      .label_threshold = own.label_threshold,
+                      .doubtful_fields = own.doubtful_fields}});
   }
   return cases;
 }
@@ -100,8 +102,7 @@ std::optional<bool> is_right_answer(const notes::Note& note, const task::Predict
                                     const task::TaskConfig& task, const task::LabelField& field) {
   const task::NoteLabels truth = labels_of(note, task, field);
   if (!is_stated(truth) || answer.probabilities.empty()) return {};
-  return truth.outside == 0 &&
-         truth.known == task::chosen_labels(field.of(answer.probabilities), field.multi_label);
+  return truth.outside == 0 && truth.known == task::chosen_labels(answer, field);
 }
 
 HeldoutScores scores_of_cases(const task::TaskConfig& task, const AnsweredCases& cases) {

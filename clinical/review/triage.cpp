@@ -19,9 +19,9 @@ AskedField asked_field(const task::TaskConfig& task, const task::LabelField& fie
                        std::size_t kept_fields) {
   const auto probabilities = field.of(result.probabilities);
   AskedField asked{field.column()};
-  for (const std::size_t i : task::chosen_labels(probabilities, field.multi_label))
+  for (const std::size_t i : task::chosen_labels(result, field))
     asked.chosen.push_back(field.value_of(task.labels[field.first + i]));
-  for (const std::size_t i : likeliest_labels(probabilities, field.multi_label)) {
+  for (const std::size_t i : likeliest_labels(result, field)) {
     LikelyValue likely{field.value_of(task.labels[field.first + i]), as_in_table(probabilities[i])};
     if (const auto found = find_evidence(result, field.first + i, kept_fields)) {
       likely.note = static_cast<std::size_t>(std::ranges::find(notes, found->note) - notes.begin());
@@ -94,7 +94,8 @@ double field_confidence(const task::Prediction& answer, const task::LabelField& 
   const auto probabilities = field.of(answer.probabilities);
   if (!field.multi_label) return std::ranges::max(probabilities);
   double least = 1;
-  for (const double one : probabilities) least = std::min(least, std::max(one, 1 - one));
+  for (const double one : probabilities)
+    least = std::min(least, one > answer.label_threshold ? one : 1 - one);
   return least;
 }
 
@@ -103,8 +104,7 @@ bool is_blank_answer(const task::Prediction& answer, const task::TaskConfig& tas
   const auto is_none = [&](std::size_t i) {
     return task::is_no_value(task.labels[field.first + i]);
   };
-  return std::ranges::all_of(task::chosen_labels(field.of(answer.probabilities), field.multi_label),
-                             is_none);
+  return std::ranges::all_of(task::chosen_labels(answer, field), is_none);
 }
 
 Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskConfig& task) {
@@ -220,7 +220,6 @@ bool Triage::is_open(std::size_t field, const task::Prediction& answer, bool by_
   const auto found = thresholds_.find({by_case, field});
   if (found == thresholds_.end()) return false;
   const Threshold& threshold = found->second;
-  const bool multi_label = fields_[field].multi_label;
   if (threshold.passing == 0) return true;
   if (goal_.field.empty()) {
     const bool is_blank = is_blank_answer(answer, task_, fields_[field]);
@@ -229,7 +228,7 @@ bool Triage::is_open(std::size_t field, const task::Prediction& answer, bool by_
   }
   const auto probabilities = fields_[field].of(answer.probabilities);
   return probabilities[sought_] >= threshold.value &&
-         std::ranges::count(task::chosen_labels(probabilities, multi_label), sought_) == 0;
+         std::ranges::count(task::chosen_labels(answer, fields_[field]), sought_) == 0;
 }
 
 ReviewCase Triage::review_case(const NoteResult& result, const CaseNaming& naming,

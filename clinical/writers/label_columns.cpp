@@ -43,9 +43,7 @@ struct FieldColumns {
   /// Returns the reviewer's values if there are any, and else the model's.
   std::vector<std::size_t> chosen(const NoteResult& result) const {
     const auto found = result.reviewed.find(index);
-    return found != result.reviewed.end()
-               ? found->second
-               : task::chosen_labels(field.of(result.probabilities), field.multi_label);
+    return found != result.reviewed.end() ? found->second : task::chosen_labels(result, field);
   }
 
   void add_likeliest(bool is_wide) const {
@@ -53,7 +51,7 @@ struct FieldColumns {
       Cell cell;
       if (!is_wide && !result.is_open(own.index)) return cell;
       const auto probabilities = own.field.of(result.probabilities);
-      for (const std::size_t i : likeliest_labels(probabilities, own.field.multi_label))
+      for (const std::size_t i : likeliest_labels(result, own.field))
         cell.push_back(are_values ? Cell(own.values[i]) : Cell(as_in_table(probabilities[i])));
       return cell;
     };

@@ -75,6 +75,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                   {"selected_words", task.selected_words},
                   {"uses_encoder", task.uses_encoder},
                   {"names", *task.names}});
+    if (has_multi_label(task) && !task.keeps_weighted_odds) value["corrects_odds"] = true;
   }
   return value;
 }
@@ -87,6 +88,7 @@ void read_recorded_names(const nlohmann::json& value, task::TaskConfig& task) {
   value.at("selected_words").get_to(task.selected_words);
   value.at("uses_encoder").get_to(task.uses_encoder);
   value.at("names").get_to(task.names.edit());
+  task.keeps_weighted_odds = has_multi_label(task) && !value.value("corrects_odds", false);
   require_json(name_fault(task).empty());
 }
 

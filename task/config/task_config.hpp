@@ -97,6 +97,8 @@ struct TaskConfig {
   SharedList names = {};
   bool selected_words = false;  ///< such a head also has weights for words that a run selects
   bool uses_encoder = true;     ///< It is false for such a head on the model "none".
+  /// Such a head reports its odds as it was trained, because its record does not correct them.
+  bool keeps_weighted_odds = false;
   // The next four belong to the task generation.
   std::string instruction = {};  ///< is the system message, or the first paragraph of plain text
   PromptFormat format = PromptFormat::chat;

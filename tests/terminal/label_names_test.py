@@ -95,6 +95,25 @@ class LabelNames(ProgramTest):
         write_rows(self.folder / "notes.csv", [{"patient_id": "p", "text": "Reviewed. It is susp. T3 so far."}])
         self.assertEqual(self.rows("--run", "study")[0]["t_evidence"], "It is susp. T3 so far.")
 
+    def test_several_labels_have_the_odds_of_the_notes_unless_the_record_is_older(self) -> None:
+        # The notes say nothing, so the right probability of a label is its share: 0.4 and 0.1.
+        write_rows(self.folder / "notes.csv", [
+            {"patient_id": f"p{at}", "text": "Seen today.", "split": "train" if at < 100 else "heldout",
+             "label": ";".join(["always", *["often"] * (at % 10 < 4), *["seldom"] * (at % 10 == 9)])}
+            for at in range(120)])
+        self.succeed("init", "--effort=quick", "--notes=notes.csv", "--multi-label", "--internal")
+        self.succeed("train", "study.toml")
+        adapter = self.folder / "runs/study/adapter"
+        record = json.loads((adapter / "adapter_record.json").read_text())
+        for expected in (0.4, 2 / 3):
+            row = self.rows("--adapter", adapter)[0]
+            self.assertAlmostEqual(row["p_often"], expected, delta=0.08)
+            twin = runpy.run_path(str(adapter / "labels.py"))["Classifier"]().classify("Seen today.")
+            self.assertEqual((sorted(twin), row["label"]), (["always", "often"],) * 2)
+            self.assertAlmostEqual(twin["often"], row["p_often"], 5)
+            record["task"].pop("corrects_odds", None)
+            (adapter / "adapter_record.json").write_text(json.dumps(record))
+
     def test_a_hospital_without_heldout_notes_trains(self) -> None:
         write_rows(self.folder / "notes.csv", [note | {"split": "train"} for note in self.notes])
         self.init("--notes", "notes.csv", "--internal")

@@ -12,7 +12,6 @@ namespace {
 
 /// Selected words have the value 1 / sqrt(their number + this), so that few words weigh less.
 constexpr float word_count_offset = 10;
-constexpr float positive_name_weight = 3;
 
 void add_multiple(float factor, const float* values, std::span<float> sum) {
   for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += factor * values[i];

@@ -10,6 +10,10 @@ namespace hippocrypt::task {
 
 struct MatchedText;
 
+/// In a field with several values, training counts a missed value so many times, which raises the
+/// odds of every value by about this factor.
+inline constexpr float positive_name_weight = 3;
+
 class NameHead final : public CaseHead {
  public:
   /// The values are those of task/config/name_layout.hpp.

@@ -48,15 +48,14 @@ struct EvidenceSearch {
 };
 
 /// Begins a search for each chosen label, and for the likeliest ones of each field.
-std::vector<EvidenceSearch> explained_labels(const NameModel& model,
-                                             std::span<const double> probabilities) {
+std::vector<EvidenceSearch> explained_labels(const NameModel& model, const Prediction& answer) {
   std::vector<EvidenceSearch> searches;
   for (std::size_t f = 0; f < model.fields.size(); ++f) {
-    const auto own = model.fields[f].of(probabilities);
+    const auto own = model.fields[f].of(answer.probabilities);
     std::vector<double> rest{own.begin(), own.end()};
     for (std::size_t rank = 0; rank < rest.size(); ++rank) {
       const auto likeliest = std::ranges::max_element(rest);
-      if (rank >= explained_rivals && *likeliest <= 0.5) break;
+      if (rank >= explained_rivals && *likeliest <= answer.label_threshold) break;
       searches.push_back(
           {{model.fields[f].first + static_cast<std::size_t>(likeliest - rest.begin())}, f});
       *likeliest = -1;
@@ -65,12 +64,12 @@ std::vector<EvidenceSearch> explained_labels(const NameModel& model,
   return searches;
 }
 
-std::uint64_t doubtful_fields(const NameModel& model, const std::vector<double>& probabilities,
+std::uint64_t doubtful_fields(const NameModel& model, const Prediction& answer,
                               const NameMatches& matches) {
   std::uint64_t doubtful = 0;
   for (std::size_t f = 0; f < model.fields.size(); ++f) {
     const LabelField& field = model.fields[f];
-    for (const std::size_t i : chosen_labels(field.of(probabilities), field.multi_label)) {
+    for (const std::size_t i : chosen_labels(answer, field)) {
       if (is_in_doubt(model.task, field, field.first + i, matches))
         doubtful |= std::uint64_t{1} << f;
     }
@@ -103,6 +102,16 @@ std::string_view whole_sentences(std::string_view part, std::string_view note,
   return text_at(note, place);
 }
 
+/// Takes the weight of training out of the odds and out of the threshold, so that the same labels
+/// are chosen.
+void correct_odds(const NameModel& model, std::span<float> logits, Prediction& result) {
+  for (const LabelField& field : model.fields) {
+    if (!field.multi_label) continue;
+    for (float& logit : field.of(logits)) logit -= std::log(positive_name_weight);
+  }
+  result.label_threshold = 1 / (1 + double{positive_name_weight});
+}
+
 void answer_by_names(std::span<const NameReading* const> notes, Prediction& result) {
   const NameModel& model = *notes.front()->model;
   std::vector<MatchedText> texts;
@@ -114,9 +123,10 @@ void answer_by_names(std::span<const NameReading* const> notes, Prediction& resu
   const NameMatches of_case = matches_of_case(model.task, of_notes);
   std::vector<float> logits = result.logits;
   model.head.add_logits(of_case, logits);
+  if (!model.task.keeps_weighted_odds) correct_odds(model, logits, result);
   result.probabilities = label_probabilities(model.task, logits);
-  result.doubtful_fields = doubtful_fields(model, result.probabilities, of_case);
-  std::vector<EvidenceSearch> searches = explained_labels(model, result.probabilities);
+  result.doubtful_fields = doubtful_fields(model, result, of_case);
+  std::vector<EvidenceSearch> searches = explained_labels(model, result);
   std::vector<float> means(model.fields.size());
   for (std::size_t n = 0; n < notes.size(); ++n) {
     const auto compare = [&](std::string_view sentence, std::span<const float> added) {
@@ -205,6 +215,7 @@ bool answer_case_by_names(std::span<const Prediction> notes, Prediction& all) {
     answer_by_names(readings, all);
   } else {
     all.probabilities = notes.front().probabilities;
+    all.label_threshold = notes.front().label_threshold;
     all.evidence = notes.front().evidence;
     all.doubtful_fields = notes.front().doubtful_fields;
   }

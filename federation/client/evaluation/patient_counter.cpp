@@ -85,7 +85,8 @@ std::vector<float> PatientCounter::of_predictions(std::span<const task::Predicti
       if (one.confidence >= threshold) add_entries_of(one, found);
     }
     if (prediction.probabilities.empty()) continue;
-    const auto labels = task::chosen_labels(prediction.probabilities, config_.task);
+    const auto labels =
+        task::chosen_labels(prediction.probabilities, config_.task, prediction.label_threshold);
     found.insert(labels.begin(), labels.end());
   }
   return bounded_counts(found);
