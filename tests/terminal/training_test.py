@@ -152,9 +152,9 @@ class Training(ProgramTest):
 
     def test_a_run_on_an_account_gets_no_advice_from_its_exact_losses(self) -> None:
         self.seed_entropy()
-        self.succeed("init", "--model", MODEL, "--notes", self.random_pairs("a.csv", 40), "--hospital=a", "--epsilon=8",
-                     "--patients=40", "--task=text", "--effort=quick", "--rounds=4", "--learning-rate=0.5",
-                     "--set=adapter.frozen_factor=[]")
+        self.succeed("synth", "--speciality=cardiology", "--patients=40", "--output=a.jsonl")
+        self.succeed("init", "--model", MODEL, "--notes=a.jsonl", "--hospital=a", "--epsilon=8", "--patients=40",
+                     "--effort=quick", "--rounds=4", "--learning-rate=0.5", "--set=adapter.frozen_factor=[]")
         verdict = self.result("train", "--yes")["verdict"]
         self.assertEqual(verdict["outcome"], "worse")
         self.assertRegex(verdict["likely_cause"], r"^\D*--practice\D*$")
