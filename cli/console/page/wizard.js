@@ -128,7 +128,10 @@ function modelStep(answers, allow) {
   answers.activated = false; // The last step offers it again, if the task and the model allow it.
   if (!hasLabels) Object.assign(answers, { names: "", model: answers.model === "none" ? "" : answers.model });
   // Real patients' budgets are spent on the toy model only if the user chooses it.
-  if (!answers.model && (answers.notes.every(isInvented) || (writesText && answers.practice))) answers.model = "data/model";
+  const suggestsToy = answers.notes.every(isInvented) || (writesText && answers.practice);
+  if (answers.suggestedToy && !suggestsToy && answers.model === "data/model") answers.model = "";
+  if (suggestsToy && !answers.model) answers.model = "data/model";
+  answers.suggestedToy = suggestsToy;
   return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),
     paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText, hasFields, hasLabels }),
     hasLabels && labelNames(answers), takesExamples && promptExamples(answers), answers.notes.length === 1 && remoteServer(answers)];
