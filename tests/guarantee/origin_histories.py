@@ -65,6 +65,7 @@ class History(FrontEndTest):
         self.configure("teacher", Use(self.notes("teacher")))
         self.succeed("train", "federation.toml", "--public", "--set=run.steps_per_round=40",
                      "--set=head.learning_rate=10")
+        self.fit_teacher_to_any_base()
         self.configure("open", Use(self.notes("open")), 'noise_multiplier = 0\nledger = "run"')
         self.succeed("train", "federation.toml")
         noiseless = Model("open", frozenset({"open"}), True)
@@ -80,6 +81,13 @@ class History(FrontEndTest):
         way = self.dice.choice([way for way in ways if way != "federated"] or ["started"])
         self.run_on("accepted", getattr(self, way)(noiseless, "accepted"), noiseless)
         self.check_both_ways(models[-1])
+
+    def fit_teacher_to_any_base(self) -> None:
+        """Runs on merged models also begin with the teacher, so its record must not hold the weights of its base."""
+        file = self.folder / "runs/teacher/adapter/adapter_record.json"
+        record = json.loads(file.read_text())
+        record["base_model"]["fingerprint"]["weights"] = {}
+        file.write_text(json.dumps(record))
 
     def notes(self, name: str) -> str:
         with (self.folder / f"{name}.jsonl").open("w") as file:
@@ -157,9 +165,13 @@ class History(FrontEndTest):
         for folder in ("exported", "whole"):
             self.check_statement(self.folder / folder, both)
 
-    @staticmethod
-    def start_flags(model: Model) -> tuple[str, ...]:
-        return ("--set", f"adapter.start={model.adapter}")
+    def base_flag(self, model: Model) -> str:
+        """A start needs its own base model, which may be a merged one."""
+        record = json.loads((self.folder / model.adapter / "adapter_record.json").read_text())
+        return f"--set=model.path={record['base_model']['path']}"
+
+    def start_flags(self, model: Model) -> tuple[str, ...]:
+        return ("--set", f"adapter.start={model.adapter}", self.base_flag(model))
 
     # Each of the following functions is one of WAYS.
 
@@ -167,7 +179,7 @@ class History(FrontEndTest):
         return Use(self.notes(name), self.start_flags(model))
 
     def from_adapter(self, model: Model, name: str) -> Use:
-        return Use(self.notes(name), ("--from-adapter", model.adapter), "simulate")
+        return Use(self.notes(name), ("--from-adapter", model.adapter, self.base_flag(model)), "simulate")
 
     def merged(self, model: Model, name: str) -> Use:
         self.succeed("merge", "--adapter", model.adapter, "-o", f"{name}-{model.name}")
