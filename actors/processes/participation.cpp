@@ -12,14 +12,20 @@
 namespace hippocrypt::actors {
 namespace {
 
-/// Returns this hospital's report, if there is any and the aggregator takes it. Errors: those of
-/// ReceivedOrigin::decode and admit_dependencies.
+/// Returns this hospital's report, if there is any. Errors: unsupported (the aggregator takes none),
+/// those of ReceivedOrigin::decode and admit_dependencies.
 Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options,
                                            ByteView document) {
   HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(document));
   HIPPOCRYPT_TRY_VOID(privacy::admit_dependencies(
       origin.dependencies(), federation::decision_on_privacy(options.config, true)));
-  if (!origin.takes_reports || options.inherited.empty()) return std::optional<Frame>{};
+  if (options.inherited.empty()) return std::optional<Frame>{};
+  if (!origin.takes_reports) {
+    return Error{Errc::unsupported,
+                 "the aggregator is of a release that cannot be told which models this hospital "
+                 "uses, so the other statements would leave them out; ask the coordinator to "
+                 "update it"};
+  }
   HIPPOCRYPT_TRY_VOID(federation::check_report(options.inherited, origin.takes_not_private));
   const std::string text = federation::history_text(options.inherited.without_ledgers());
   return std::optional{Frame{SharedBytes{Bytes(text.begin(), text.end())}}};
