@@ -145,7 +145,13 @@ nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
   return value;
 }
 
+bool has_picked_checkpoint(const privacy::ModelHistory& history) {
+  return std::ranges::any_of(history.runs, &privacy::StatedRun::is_checkpoint);
+}
+
 std::uint64_t history_version(const privacy::ModelHistory& history) {
+  // An earlier release would call a picked checkpoint private.
+  if (has_picked_checkpoint(history)) return 5;
   // An earlier release would state the largest epsilon of the cohorts, and not their composition.
   if (history.has_ids_in_doubt()) return 4;
   // An earlier release would pass the runs on as if they were of the first cohort.

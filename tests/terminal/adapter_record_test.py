@@ -252,7 +252,18 @@ class CheckpointTest(AdapterTest):
             self.succeed("train", "study.toml", "--hospital=a", "--set=run.name=next", "--set=adapter.start=picked")
             for folder in ("picked", "merged", "runs/next/adapter"):
                 self.assertIn("chosen_checkpoint", caveats(folder), folder)
+                self.assertEqual(self.read(f"{folder}/privacy_statement.json")["version"], 5)
             shutil.rmtree(self.folder / "runs")
+
+    def test_a_statement_of_version_5_keeps_its_caveat(self) -> None:
+        self.train()
+        stored = json.loads((SOURCE / "tests/guarantee/privacy_statement_5.json").read_text())
+        stored["adapter_sha256"] = self.read(f"{ADAPTER}/privacy_statement.json")["adapter_sha256"]
+        (self.folder / ADAPTER / "privacy_statement.json").write_text(json.dumps(stored))
+        self.succeed("adapter", "export", "--adapter", ADAPTER, "--peft", "out")
+        stated = self.read("out/privacy_statement.json")
+        self.assertEqual([one["code"] for one in stated["reservations"]], ["chosen_checkpoint"])
+        self.assertAlmostEqual(stated["epsilon"], stored["epsilon"])
 
     def test_a_run_does_not_start_from_an_adapter_of_another_base_model(self) -> None:
         self.train(command="simulate")

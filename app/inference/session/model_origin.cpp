@@ -88,11 +88,11 @@ Result<std::string> mark_of_models(std::span<const ModelOptions> models,
     names.append(names.empty() ? "" : " with ")
         .append(public_name_of(one.adapter.empty() ? one.model : one.adapter));
   }
-  nlohmann::ordered_json document{
-      {"version",
-       all.has_cohorts() || all.has_ids_in_doubt() ? federation::history_version(all) : 1},
-      {"name", names.empty() ? "a list of terms" : names},
-      {"model_version", version}};
+  const bool is_versioned =
+      all.has_cohorts() || all.has_ids_in_doubt() || federation::has_picked_checkpoint(all);
+  nlohmann::ordered_json document{{"version", is_versioned ? federation::history_version(all) : 1},
+                                  {"name", names.empty() ? "a list of terms" : names},
+                                  {"model_version", version}};
   document.update(federation::history_json(all.without_ledgers()));
   return notes::pack_model_mark(
       document.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace));
