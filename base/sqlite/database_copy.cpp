@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Names the database itself, its rollback journal, and the write-ahead log of an older file.
+/// Names the database itself, its rollback journal, and its write-ahead log.
 constexpr std::array file_endings{"", "-journal", "-wal"};
 
 /// What changes when somebody writes to any of these files.

@@ -134,8 +134,10 @@ Result<SqliteDatabase> SqliteDatabase::connect_to_write(const std::filesystem::p
                                                         const Options& options) {
   HIPPOCRYPT_TRY(auto database, connect(path, SQLITE_OPEN_READWRITE, options));
   if (sqlite3_db_readonly(database.database_.get(), "main") == 1) return database;
-  // Deleting the journal commits a transaction, and only EXTRA flushes that deletion.
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = EXTRA; PRAGMA journal_mode = DELETE"));
+  // Deleting a rollback journal commits a transaction, and only EXTRA flushes that deletion.
+  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = EXTRA"));
+  HIPPOCRYPT_TRY_VOID(database.execute(options.is_sole_writer ? "PRAGMA journal_mode = WAL"
+                                                              : "PRAGMA journal_mode = DELETE"));
   return database;
 }
 

@@ -76,9 +76,12 @@ class SqliteDatabase {
     const char* kind = "ledger";  ///< what the file is called in messages
     /// Each text of SQL is compiled only once, so no such text may contain values.
     bool caches_statements = false;
+    /// No other connection writes meanwhile. SQLite's WAL-reset bug needs two that do, so such a
+    /// file has a write-ahead log, whose commits take one flush instead of five.
+    bool is_sole_writer = false;
   };
-  /// Writes with a rollback journal, and each commit is durable on return. A write-ahead log is
-  /// first moved into the file, because SQLite's WAL-reset bug can lose rows in that mode.
+  /// Each commit is durable on return. A file with several writers has a rollback journal, because
+  /// the WAL-reset bug could lose its rows; an existing write-ahead log is first moved into it.
   static Result<SqliteDatabase> open(const std::filesystem::path& path, const Options& options);
   /// For readers who may not write: what is executed cannot change the file. If SQLite would have
   /// to write, as it does to undo a killed transaction, a private copy is read instead.

@@ -37,8 +37,9 @@ Result<std::vector<Setting>> settings_in(SqliteDatabase& database) {
 
 Result<SqliteDatabase> open_journal(const std::filesystem::path& path, const JournalFormat& format,
                                     const std::vector<Setting>& settings) {
-  const SqliteDatabase::Options options{.largest_value_bytes = format.largest_bytes,
-                                        .kind = format.kind};
+  // Only the process that holds the run's claim opens a journal to write.
+  const SqliteDatabase::Options options{
+      .largest_value_bytes = format.largest_bytes, .kind = format.kind, .is_sole_writer = true};
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) {
     const auto fill_all = [&](SqliteDatabase& database) {

@@ -94,8 +94,7 @@ const task::Evidence* evidence_of_mistake(const task::ScoredModel& model, std::s
   for (const task::LabelField& field : label_fields(task)) {
     if (field.name != name) continue;
     const auto truth = labels_of(*model.documents[document].note, task, field).known;
-    for (const auto i :
-         task::chosen_labels(field.of(prediction.probabilities), field.multi_label)) {
+    for (const auto i : task::chosen_labels(prediction, field)) {
       const auto found =
           std::ranges::find(prediction.evidence, field.first + i, &task::Evidence::label);
       if (found != prediction.evidence.end() && std::ranges::count(truth, i) == 0) return &*found;
