@@ -101,6 +101,22 @@ TEST_F(TrainEvaluationTest, StopsWithoutPatienceAndKeepsTheBestAdapter) {
   EXPECT_EQ(weights(run.run_folder), weights(two_rounds.folder()));
 }
 
+TEST_F(TrainEvaluationTest, AWithdrawalDuringTheScoringPreventsItsCharge) {
+  std::atomic<bool> stop = false;
+  bool has_withdrawn = false;
+  TrainOptions options;
+  options.runs = options_.runs;
+  options.config = succeeded(resolve_config(study(1, scored_))).config;
+  options.stop = &stop;
+  options.resources.scorer = [&has_withdrawn](auto&&, auto&&, const auto& units, auto&&...) {
+    has_withdrawn = true;
+    return federation::UnitCounts(units.size(), {1.0F, 9.0F});
+  };
+  options.resources.before_step = [&](const std::atomic<bool>&) { stop = has_withdrawn; };
+  EXPECT_EQ(train_hospital(options).error().code, Errc::cancelled);
+  EXPECT_EQ(charges(options.runs / "study"), "s1 ");
+}
+
 TEST_F(TrainEvaluationTest, ConstantTimeDelaysStepsAndChangesNoResult) {
   Words settings{"run.rounds=1", "run.steps_per_round=6", "privacy.noise_multiplier=0"};
   const auto plain = succeeded(train(study(1, settings), options_));

@@ -40,6 +40,12 @@ Status save_counts(const std::filesystem::path& file, const StoredCounts& stored
   return write_file_atomically(file, as_bytes(document.dump() + '\n'), Readers::owner);
 }
 
+Status check_may_continue(const HospitalResources& resources, const std::atomic<bool>& stop) {
+  if (resources.before_step) resources.before_step(stop);
+  if (stop) return Error{Errc::cancelled, "stopped by the user"};
+  return {};
+}
+
 }  // namespace
 
 Result<std::uint32_t> PrivateEvaluator::last_round(const std::filesystem::path& folder) {
@@ -69,8 +75,7 @@ Result<std::vector<float>> PrivateEvaluator::answer(const RoundStart& start,
                                           "adapter was scored in round {}",
                                           next.round, last.round)};
   }
-  if (parts_.resources.before_step) parts_.resources.before_step(stop);
-  if (stop) return Error{Errc::cancelled, "stopped by the user"};
+  HIPPOCRYPT_TRY_VOID(check_may_continue(parts_.resources, stop));
   auto released = release(start, stop);
   if (released) {
     next.values = std::move(*released);
@@ -97,6 +102,8 @@ Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
   // Scoring comes before the charge, so that a stop during this long part costs nothing.
   HIPPOCRYPT_TRY(const UnitCounts units, score(start, stop));
   reach("evaluation scored", start.round);
+  // A patient may have withdrawn during the scoring.
+  HIPPOCRYPT_TRY_VOID(check_may_continue(parts_.resources, stop));
   site.random().seek("private evaluation", start.round, 0, 0);
   HIPPOCRYPT_TRY_VOID(save_counts(parts_.folder / stored_counts_file,
                                   {start.round, to_hex(start_hash(start.values)), {}}));
