@@ -25,6 +25,9 @@ void WithdrawalWatch::watch(const IntendedRun& run) {
     for (const notes::Note& note : (*own)->file.notes) {
       if (ids.empty() || ids.back() != note.patient_id) ids.push_back(note.patient_id);
     }
+    // An evaluation of all patients also scores those whom privacy.patients leaves out of training.
+    if (!(*own)->is_capped()) continue;
+    for (const auto& unit : (*own)->scored) ids.push_back(unit.front().patient_id);
   }
 }
 
