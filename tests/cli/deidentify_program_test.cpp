@@ -107,7 +107,7 @@ TEST_F(DeidentifyProgramTest, MasksNamesInOtherFieldsAndRefusesThemInIds) {
   expect_failure(run("notes.jsonl"), 2, {"--fields note_id"});
   succeeded(run("notes.jsonl --fields note_id"));
   EXPECT_THAT(read("out.txt"), HasSubstr(R"("note_id":"Dr. [NAME]","author":"Dr. [NAME]")"));
-  expect_failure(run("notes.jsonl --fields autor"), 2, {"--fields autor: no note has this field"});
+  expect_failure(run("coded.jsonl --fields autor"), 2, {"--fields autor: no note has this field"});
   EXPECT_EQ(run("notes.jsonl --fields patient_id").exit_code, 2);
 }
 
