@@ -145,8 +145,8 @@ TEST_F(Cases, CodesOfTwoIcdVersionsAreDoubted) {
 
 TEST_F(Cases, ARowIdJoinsOnlyOnceItIsConfirmed) {
   const std::string notes = "ROW_ID,mrn,text\n1,1,A.\n2,1,B.\n", table = "ROW_ID,mrn,y\n1,1,a\n";
-  EXPECT_EQ(cases(notes, table, {.label = "y"}), "1:a 2:? notes_doubt");
-  EXPECT_EQ(cases(notes, table, {.note = "ROW_ID", .label = "y"}), "1:a 2:?");
+  EXPECT_EQ(cases(notes, table, {.label = "y"}), ":a :? notes_doubt");
+  EXPECT_EQ(cases(notes, table, {.note = "ROW_ID", .label = "y"}), ":a :?");
   EXPECT_EQ(cases(notes, table, {.label = "y", .case_field = "patient"}), "1:a 1:a");
   EXPECT_TRUE(check_labels_are_settled(last.report, "notes"));
 }
