@@ -87,6 +87,11 @@ Result<HospitalName> marked_name(const NotesSource& source, const HospitalNames&
                "synthetic or public notes"};
 }
 
+std::string account_name_text(const HospitalName& hospital) {
+  return fmt::format("the privacy account of {} is called '{}'; give that name to other commands",
+                     shown(hospital.title, 2 * max_plain_name_bytes), hospital.name);
+}
+
 }  // namespace
 
 Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>& sources,
@@ -118,12 +123,8 @@ Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>&
     } else {
       next = name_of_file(source, names);
     }
-    if (!home.empty() && !next.title.empty()) {
-      user.note(Notice::info(
-          "account", fmt::format("the privacy account of {} is called '{}'; give that name to "
-                                 "other commands",
-                                 shown(next.title, 2 * max_plain_name_bytes), next.name)));
-    }
+    if (!home.empty() && !next.title.empty())
+      user.note(Notice::info("account", account_name_text(next)));
     names.push_back(std::move(next));
   }
   return names;
