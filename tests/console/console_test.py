@@ -304,12 +304,12 @@ class ConsoleTest(unittest.TestCase):
 
         self.wizard_to_cost(exports[1], lambda: browser.click("ward (epsilon 2.1"), budget="8")
         self.assertIn("ward 2.1", browser.text())
-        self.assertNotIn("Open a second account", browser.text())
+        self.assertNotIn("Train anyway", browser.text())
 
         self.wizard_to_cost(exports[1], lambda: browser.fill("hospital", "february"))
         browser.see("Go back and choose that account")
         self.assertFalse(browser.driver.find_element("xpath", "//button[.='Start']").is_enabled())
-        browser.click("Open a second account")
+        browser.click("Train anyway")
         browser.click("Start")
         browser.see("Try the model")
 
