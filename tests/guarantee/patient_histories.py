@@ -157,8 +157,9 @@ class PatientHistory(FrontEndTest):
     def use_another_home(self) -> None:
         self.withdraw()
         other = str(self.folder / "other-home")
-        self.assertIn("another ledger home",
-                      self.said("train", f"{self.years[-1]}.toml", code=4, HIPPOCRYPT_HOME=other))
+        for flags, code in (((), 1), (("--allow-overlap",), 4)):  # No flag passes the notes' marker.
+            self.assertIn("another ledger home",
+                          self.said("train", f"{self.years[-1]}.toml", *flags, code=code, HIPPOCRYPT_HOME=other))
         notes = [(person, f"Jar K{person.number}K is another one, of the {person.site()}.") for person in self.people]
         self.said("init", "--notes", self.write_export("elsewhere", notes), *TASK, "--internal", "-o", "elsewhere.toml")
         self.assertIn("have withdrawn in another ledger home",
