@@ -38,7 +38,8 @@ class ActivatedTest(ProgramTest):
         service = self.start("serve", TOKEN_FLAG, "--port=0", source, "--backend=plain-fp32")
         assert service.stdout is not None
         body = json.dumps({"prompt": prompt, "echo": True, "logprobs": 0, "max_tokens": 1}).encode()
-        with token_opener(self.folder).open(service.stdout.readline().split()[-1] + "/v1/completions", body) as reply:
+        address = service.stdout.readline().split()[-1]
+        with token_opener(self.folder).open(address + "/v1/completions", body) as reply:
             return list(json.load(reply)["choices"][0]["logprobs"]["token_logprobs"][1:])
 
     def test_answers_are_learned_and_the_adapter_is_never_merged(self) -> None:

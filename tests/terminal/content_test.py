@@ -26,7 +26,7 @@ class Content(ProgramTest):
         for name in ("a", "b", "c"):
             self.write_notes(name, 20)
         self.write_notes("invented", 150, "question,reply")
-        self.init("--notes", "a.csv", "b.csv", "c.csv")
+        self.init("--notes", "a.csv", "b.csv", "c.csv", "--hospital", "a", "b", "c")
         for name in ("a", "b", "c"):
             (self.folder / f"{name}.csv").unlink()
         result = json.loads(self.succeed("rehearse", "study.toml", "--notes=invented.csv", "--text=question",
