@@ -52,7 +52,7 @@ Result<HospitalName> chosen_name(const std::string& text, const HospitalNames& e
 /// Names a hospital that has no account.
 HospitalName name_of_file(const NotesSource& source, const HospitalNames& earlier) {
   const std::filesystem::path path{source.path};
-  // An export names the same account whether it is compressed or not.
+  // An export gives the same name whether it is compressed or not.
   const std::filesystem::path unpacked{notes::without_container_endings(source.path)};
   std::string stem = unpacked.stem().string();
   if (stem.empty()) stem = path.parent_path().filename().string();

@@ -111,8 +111,8 @@ class NotPrivateTest(FrontEndTest):
         self.succeed(*INIT, "--notes=spans.json", "--kinds=sign", *PRIVATE, "-o", "real.toml")
         self.succeed("train", "real.toml")
         shutil.copy(self.folder / "spans.json", self.folder / "copy.json")
-        self.assertNotIn("in bed", self.succeed("simulate", "trial.toml", HIPPOCRYPT_HOME=str(self.folder / "other")))
-        self.assertNotIn("in bed", self.succeed("simulate", "trial.toml", "--set=hospital.0.notes=copy.json"))
+        self.assertIn("account", self.refusal("simulate", "trial.toml", HIPPOCRYPT_HOME=str(self.folder / "other")))
+        self.assertIn("account", self.refusal("simulate", "trial.toml", "--set=hospital.0.notes=copy.json"))
 
     def test_an_empty_answer_takes_no_token_bound_from_the_notes(self) -> None:
         terminal = Terminal(self, *INIT, *LABELS, *PRIVATE, "--backend=encrypted")

@@ -59,9 +59,9 @@ class OptionsTest(ReadingTest):
         written = tomllib.loads((self.folder / "site.toml").read_text())["hospital"]["notes"]
         self.assertEqual(written, {"path": "notes.csv", "patient_pattern": r"^\d+", "kinds": ["Drug", "*=other"]})
 
-    def test_a_compressed_export_names_the_same_account(self) -> None:
+    def test_a_compressed_export_names_the_same_hospital(self) -> None:
         (self.folder / "notes.csv.gz").write_bytes(gzip.compress((self.folder / "notes.csv").read_bytes()))
-        self.succeed("init", "--model", MODEL, "--notes", "notes.csv.gz", "--epsilon", "8", "--patients", "50")
+        self.succeed("init", "--model", MODEL, "--notes", "notes.csv.gz", "--epsilon=8", "--patients=50", "--practice")
         self.assertEqual(tomllib.loads((self.folder / "study.toml").read_text())["hospital"][0]["name"], "notes")
 
     def test_a_wrong_option_is_refused_with_the_right_ones(self) -> None:

@@ -29,7 +29,8 @@ class ModelAtWorkTest(ProgramTest):
 
     def init(self, *flags: str) -> None:
         self.succeed("init", "--model", SOURCE / "data/encoder", "--notes", *(f"{name}.jsonl" for name in NAMES),
-                     "--kinds=drug", "--epsilon=8", "--patients=100", "--effort=quick", "-o", "drugs.toml", *flags)
+                     "--hospital", *NAMES, "--kinds=drug", "--epsilon=8", "--patients=100", "--effort=quick",
+                     "-o", "drugs.toml", *flags)
 
     def simulate(self, *flags: str) -> str:
         self.init("--backend=plain-int8", "--set=evaluation.epsilon=4", *flags)

@@ -69,7 +69,7 @@ class Showing(ProgramTest):
         self.assertRegex(privacy, r"\A The model has epsilon 8.00 .*\n.*not for real patients.\n\Z")
         self.assertRegex(self.succeed("budget", "study"), r"(?s)\AEpsilon spent by round.*epsilon spent.*The model has")
         summary, _, details = self.succeed("budget", "study", "--statement").partition("\nDetails\n")
-        self.assertRegex(summary, r"(?s)leave the hospital\?\n  Not on .*seed.*guarantee means.*must be checked")
+        self.assertRegex(summary, r"(?s)leave the hospital\?\n  Not on .*its own.*guarantee means.*must be checked")
         self.assertLessEqual(len(summary.splitlines()), 28)
         self.assertIn("ledger head", details)
 
