@@ -38,12 +38,15 @@ inline std::optional<PlacedEvidence> find_evidence(const task::Prediction& predi
 
 /// Returns places in the field, the likeliest first: three, or with multi_label the chosen ones and
 /// five more.
-inline std::vector<std::size_t> likeliest_labels(const task::Prediction& answer, const task::LabelField& field) {
+inline std::vector<std::size_t> likeliest_labels(const task::Prediction& answer,
+                                                 const task::LabelField& field) {
   const auto probabilities = field.of(answer.probabilities);
   std::vector<std::size_t> places(probabilities.size());
   std::iota(places.begin(), places.end(), 0);
-  const auto chosen = std::ranges::count_if(probabilities, [&answer](double p) { return p > answer.label_threshold; });
-  const auto end = places.begin() + std::min(field.multi_label ? chosen + 5 : 3, std::ssize(places));
+  const auto chosen = std::ranges::count_if(
+      probabilities, [&answer](double p) { return p > answer.label_threshold; });
+  const auto end =
+      places.begin() + std::min(field.multi_label ? chosen + 5 : 3, std::ssize(places));
   std::ranges::partial_sort(places, end, {}, [&](auto i) {
     return std::pair{-probabilities[i], i};
   });
