@@ -64,12 +64,10 @@ class AdapterStatementTest(FrontEndTest):
         second = self.run_study("simulate", "second", NOISE, "--continue", "first")
         self.assertTrue(1.1 < second["epsilon"] / first["epsilon"] < 2)
 
-    def test_a_ledger_of_the_run_on_marked_notes_is_named(self) -> None:
+    def test_a_ledger_of_the_run_on_marked_notes_is_refused(self) -> None:
         self.assertEqual(self.run_study("train", "before", NOISE + 'ledger = "run"')["status"], "private")
         self.run_study("train", "charged", NOISE)
-        after = self.run_study("train", "after", NOISE + 'ledger = "run"')
-        self.assertEqual(after["status"], "unconfirmed")
-        self.assertIn("account's mark", after["warnings"][0])
+        self.assertIn("mark of the privacy account 'a'", self.refusal("train", "before.toml"))
 
     def test_nothing_that_descends_from_a_run_without_noise_is_private(self) -> None:
         self.run_study("train", "plain", NO_NOISE)

@@ -53,7 +53,7 @@ class Module(ModuleScratch):
         self.assertTrue(report.path.is_file())
         self.assertIn("&lt;html", report._repr_html_())
         self.assertNotIn("<html", report._repr_html_())
-        self.assertIn("leaves the hospital", self.run_.report(shareable=True).path.read_text(encoding="utf-8"))
+        self.assertIn("may leave the hospital", self.run_.report(shareable=True).path.read_text(encoding="utf-8"))
 
     def test_the_adapter_generates(self) -> None:
         texts = [hippocrypt.generate("--The patient", adapter=adapter, max_tokens=8, greedy=True)
