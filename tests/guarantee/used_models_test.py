@@ -77,8 +77,7 @@ class UsedModelsTest(FrontEndTest):
         self.write_config("again.toml", {"anna": "piped.jsonl"}, NOISE)
         self.finish("train", "again.toml")
         self.assertEqual(self.statement("again")["status"], "private")
-        self.train("practice", "piped.jsonl", NOISE + 'ledger = "run"')
-        self.assertEqual(self.statement("practice")["status"], "unconfirmed")
+        self.assertIn("would not charge it", self.refusal("train", "again.toml", "--set=privacy.ledger=run"))
         self.succeed("model", "smooth", MODEL, "--text", "piped.jsonl", "-o", "smoothed")
         self.assertIn("without noise", self.refusal("train", "again.toml", "--set", "model.path=smoothed"))
         self.succeed("pretrain", "--notes", "piped.jsonl", "--tokenizer", MODEL / "tokenizer.json", "--steps", "1",
@@ -91,8 +90,8 @@ class UsedModelsTest(FrontEndTest):
         account = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"][0]
         self.assertEqual(account["runs"][-1]["epsilon"], account["epsilon"])
         self.assertGreater(account["epsilon"], 20, "the evaluation counts")
-        self.assertNotIn('"dataset"', self.train("anna", "a.csv", NO_NOISE + 'ledger = "run"'))
         self.write_config("anna.toml", {"anna": "a.csv"}, NO_NOISE)
+        self.assertIn("--internal", self.refusal("train", "anna.toml", "--set=privacy.ledger=run"))
         refusal = self.refusal("train", "anna.toml", "--yes", "--allow-not-private", "--first-use")
         self.assertIn("infinite for good", refusal)
         self.assertIn("infinite for good", self.refusal("train", "anna.toml", "--set=privacy.noise_multiplier=1e-200"))
