@@ -104,11 +104,12 @@ Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
   reach("evaluation scored", start.round);
   // A patient may have withdrawn during the scoring.
   HIPPOCRYPT_TRY_VOID(check_may_continue(parts_.resources, stop));
-  site.random().seek("private evaluation", start.round, 0, 0);
   HIPPOCRYPT_TRY_VOID(save_counts(parts_.folder / stored_counts_file,
                                   {start.round, to_hex(start_hash(start.values)), {}}));
   HIPPOCRYPT_TRY_VOID(round.next_lot());
   reach("evaluation charged", start.round);
+  // A test's seeded noise begins here, so that it does not depend on the number of patients.
+  site.random().seek("private evaluation", start.round, 0, 0);
   std::vector<float> values(site.config().evaluation_values() - 1);
   auto sum = round.accumulator(values.size());
   for (const std::vector<float>& counts : units) sum.add(counts);
