@@ -25,7 +25,8 @@ std::size_t name_character_size(std::string_view text) {
 }
 
 std::size_t ascii_character_size(std::string_view text) {
-  return is_alnum(text.front()) || is_name_punctuation(text.front()) ? 1 : 0;
+  const char c = text.front();
+  return is_upper(c) || is_lower(c) || is_digit(c) || is_name_punctuation(c) ? 1 : 0;
 }
 
 /// Keeps the characters for which `size_of_first` is not 0, and puts one '-' in place of others.

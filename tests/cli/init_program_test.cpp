@@ -84,8 +84,9 @@ TEST_F(InitProgramTest, ARoleGetsAFileOfItsOwn) {
 
 TEST_F(InitProgramTest, PlansAStepThatIsTooLargeToMeasureWhole) {
   std::filesystem::copy_file(folder() / "Köln 1.csv", folder() / "Bonn.csv");
-  const Outcome written = succeeded(run("init --epsilon 8 --patients 3000 -o a.toml --model" +
-                                        word(model()) + " --notes Bonn.csv" + word("Köln 1.csv")));
+  const Outcome written =
+      succeeded(run("init --epsilon 8 --patients 3000 -o a.toml --model" + word(model()) +
+                    " --hospital bonn köln --notes Bonn.csv" + word("Köln 1.csv")));
   EXPECT_THAT(written.out, HasSubstr("hippocrypt simulate a.toml"));
   EXPECT_THAT(read("a.toml"), HasSubstr("enabled = false"));
   const Outcome plan = succeeded(run("plan a.toml --verbose"));

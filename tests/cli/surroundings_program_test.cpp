@@ -67,8 +67,8 @@ notes = "notes.jsonl"
   EXPECT_EQ(spent.exit_code, 3) << "an account that is there still counts: " << spent.err;
   const std::string again = "train c.toml --set privacy.budget=inf";
   const Outcome moved = run_after(before + "nfs", again);
-  EXPECT_EQ(moved.exit_code, 0) << "and goes on: " << moved.err;
-  EXPECT_THAT(moved.err, HasSubstr("network file system"));
+  EXPECT_EQ(moved.exit_code, 1) << "but is not charged: " << moved.err;
+  EXPECT_THAT(moved.err, HasSubstr("move it to a local disk"));
   EXPECT_THAT(run_after(before + "gpfs", again).err, HasSubstr("shared file system"));
 }
 

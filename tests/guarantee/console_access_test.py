@@ -138,7 +138,7 @@ class PathsTest(ConsoleTest):
         self.write_notes("work/own.csv")
         self.write_config("outside.toml", {"ward": "work/own.csv"})
         outside = str(self.folder / "outside.csv")
-        draft = {"model": "data/model", "notes": ["own.csv"], "epsilon": "8", "patients": "50"}
+        draft = {"model": "data/model", "notes": ["own.csv"], "hospitals": ["anna"], "epsilon": "8", "patients": "50"}
         for path, body in (("/api/notes/check", {"path": outside}), ("/api/models/check", {"model": ".."}),
                            ("/api/generate", {"model": "data/model", "adapter": "../x", "prompt": "a"}),
                            ("/api/sent-bytes", {"model": "../x", "prompt": "a"}),

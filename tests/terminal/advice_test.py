@@ -93,9 +93,9 @@ class AdviceTest(PairedServerTest):
         self.start_server()
         local = ("--backend=plain-int8", "--epsilon=8", "--patients=20")
         for command, flags in (
+                ("simulate", (*local, "--practice", "--notes", "pairs.csv", "b.csv", "c.csv")),
                 ("train", (*local, "--notes=pairs.csv", "--hospital=anna", "--output=my first run.toml")),
-                ("train", ("--internal", "--notes=pairs.csv", f"--server={self.admit()}", "--output=remote.toml")),
-                ("simulate", (*local, "--practice", "--notes", "pairs.csv", "b.csv", "c.csv"))):
+                ("train", ("--internal", "--notes=pairs.csv", f"--server={self.admit()}", "--output=remote.toml"))):
             with self.subTest(flags):
                 self.assertEqual(self.follow(self.succeed("init", *SMALL, *COLUMNS, *flags)),
                                  ["plan", command, "eval", "budget"])
