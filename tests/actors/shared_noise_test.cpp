@@ -53,7 +53,6 @@ struct SharedNoiseRun : testing::Test {
     config.training.momentum = 0.5;
     const auto shared = values_of(run());
     config.privacy.noise = NoiseMode::own;
-    config.privacy.noise_multiplier = 0;
     const auto own = values_of(run());
     EXPECT_LT(squared_distance(shared, own), 0.005 * squares(own));
   }

@@ -21,8 +21,9 @@ class InitProgramTest : public ProgramRunner {
 
 TEST_F(InitProgramTest, FlagsWriteAFileThatTrains) {
   const test_support::VerboseOutput verbose;
-  const Outcome written = succeeded(run("init --epsilon 8 --patients 100 -o a.toml --model" +
-                                        word(model()) + " --notes" + word("Köln 1.csv")));
+  const Outcome written =
+      succeeded(run("init --epsilon 8 --patients 100 -o a.toml --model" + word(model()) +
+                    " --notes" + word("Köln 1.csv") + " --hospital" + word("Köln 1")));
   EXPECT_THAT(written.out, HasSubstr("hippocrypt train a.toml"));
   EXPECT_THAT(read("a.toml"), HasSubstr("title = \"Köln 1\""));
   const Outcome trained = succeeded(
@@ -95,7 +96,7 @@ TEST_F(InitProgramTest, PlansAStepThatIsTooLargeToMeasureWhole) {
 
 TEST_F(InitProgramTest, AsksForWhatIsMissing) {
   std::ofstream{folder() / "answers"} << "no/model\n" << model() << "\r\nKöln 1.csv\n\n8\n100\n";
-  const Outcome written = succeeded(run("init < answers"));
+  const Outcome written = succeeded(run("init --hospital köln < answers"));
   EXPECT_TRUE(contains_all(written.err, {"no/model", "Notes of a hospital"}));
   EXPECT_THAT(read("study.toml"), HasSubstr("patients = 100 "));
   expect_failure(run("init < answers"), 2, {"study.toml exists already"});
@@ -107,7 +108,8 @@ TEST_F(InitProgramTest, AsksForFieldsThatTheirNamesDoNotTell) {
   for (int i = 0; i < 60; ++i) notes << i << ";Patient " << i << " war zwei Tage hier.\n";
   notes.close();
   std::ofstream{folder() / "answers"} << "nothing.csv\nBriefe.csv\nAnamnese\nNr\n\n8\n100\n";
-  const Outcome written = succeeded(run("init -o a.toml --model" + word(model()) + " < answers"));
+  const Outcome written =
+      succeeded(run("init --practice -o a.toml --model" + word(model()) + " < answers"));
   EXPECT_THAT(written.err, HasSubstr("nothing.csv"));
   EXPECT_THAT(read("a.toml"),
               HasSubstr("notes = {path = \"Briefe.csv\", text = \"Anamnese\", patient = \"Nr\"}"));

@@ -221,7 +221,7 @@ TEST_F(TermForms, ATableOfNamesGivesFieldsAndValuesButNoPatientsText) {
   ASSERT_TRUE(add_labels_of_file(file, task, true));
   EXPECT_THAT(task.labels, testing::ElementsAre("site=C50"));
   task = {};
-  ASSERT_TRUE(add_labels_of_file(save("own.csv", "mrn,value,name\n1,rare,x\n"), task, true));
+  EXPECT_FALSE(add_labels_of_file(save("own.csv", "mrn,value,name\n1,rare,x\n"), task, true));
   EXPECT_TRUE(task.labels.empty());
 }
 

@@ -66,7 +66,7 @@ class AssertionTest(ProgramTest):
     def test_found_assertions_need_consent_and_enough_patients(self) -> None:
         self.write([("No", "absent_sign", "fever")] * 9 + [("Her son has", "family_sign", "fever")])
         self.assertIn('assertions = ["absent"]', self.refusal(*INIT, "--epsilon=8"))
-        self.succeed(*INIT, "--epsilon=8", "--accept-found")
+        self.succeed(*INIT, "--epsilon=8", "--accept-found", "--hospital=anna")
         self.assertNotIn("family", (self.folder / "run.toml").read_text())
 
 

@@ -92,7 +92,7 @@ TEST_F(SharedAccountTest, AnotherUnitOnTheSameAccountIsRefused) {
     ASSERT_TRUE(site.spend(1).has_value());
   }
   const Site notes{open(notes_in("second")), "second", PrivacyUnit::note};
-  EXPECT_TRUE(fails_with(notes.engine, Errc::mismatch, {"privacy.ledger_home"}));
+  EXPECT_TRUE(fails_with(notes.engine, Errc::mismatch, {"an account of another name"}));
 }
 
 }  // namespace shared_account_test
