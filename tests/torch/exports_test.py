@@ -44,6 +44,8 @@ KINDS = {"lora": LORA, "activated": (*LORA, "--activated"),
          "output": ("--practice", "--epsilon=inf", "--patients=3",
                     *flags("head.output_tokens=32", "head.rounds=24", "head.learning_rate=10"))}
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+TOKEN = "for-models-without-noise"  # llama-server ignores it.
+DIRECT.addheaders = [("Authorization", f"Bearer {TOKEN}")]
 
 
 @dataclass
@@ -124,7 +126,9 @@ class ExportsTest(TorchTest):
         self.fail(log.read_text())
 
     def our_reply(self, source: str, folder: Path) -> Reply:
-        with self.server(f"hippocrypt serve {source} --backend plain-fp32 --port $LLAMA_ARG_PORT", folder) as address:
+        (folder / "token").write_text(TOKEN)
+        command = f"hippocrypt serve {source} --backend plain-fp32 --token-file token --port $LLAMA_ARG_PORT"
+        with self.server(command, folder) as address:
             return reply_of_server(address)
 
     def llama_reply(self, lines: str, folder: Path, ids: list[int]) -> Reply:
