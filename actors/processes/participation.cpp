@@ -12,8 +12,8 @@
 namespace hippocrypt::actors {
 namespace {
 
-/// Returns this hospital's report, if there is any. Errors: unsupported (the aggregator takes none),
-/// those of ReceivedOrigin::decode and admit_dependencies.
+/// Returns this hospital's report, if there is any. Errors: unsupported (the aggregator takes
+/// none), those of ReceivedOrigin::decode and admit_dependencies.
 Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options,
                                            ByteView document) {
   HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(document));
