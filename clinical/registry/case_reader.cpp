@@ -344,7 +344,7 @@ void CaseReader::doubt_blank_field(const std::string& field) {
   doubt_labels(report_,
                fmt::format("the field '{}' is blank in every row, which teaches that no case has a "
                            "value for it; say that it is unknown instead with {}",
-shown(field), how_to_set("not_recorded", shown(field) + '=')));
+                           shown(field), how_to_set("not_recorded", shown(field) + '=')));
 }
 
 void CaseReader::warn_of_missing_fields() {
