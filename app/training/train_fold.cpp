@@ -14,6 +14,7 @@ Result<std::filesystem::path> train_fold(const std::filesystem::path& run, notes
   request.notes.by_hospital.emplace(request.config.hospitals.front().name, std::move(notes));
   RunOptions options;
   options.runs = scratch;
+  options.allow_overlap = true;  // The caller has applied the withdrawals of the real ledger home.
   HIPPOCRYPT_TRY(const actors::RunResult result, start_run(std::move(request), options));
   return result.run_folder / "adapter";
 }
