@@ -4,6 +4,7 @@
 
 #include "app/common/scratch_folder.hpp"
 #include "app/inference/scoring/seen_patients.hpp"
+#include "federation/client/data/cohort_selection.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -28,6 +29,7 @@ Status cross_validate(const Pipeline& pipeline, const federation::FederationConf
                       TrainFold train, ReviewedModel& model, ProgressListener& progress) {
   const federation::HospitalConfig& hospital = config.hospitals.front();
   HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(hospital.notes, hospital.note_fields));
+  HIPPOCRYPT_TRY_VOID(federation::select_cohorts(config, 0, file));  // It applies the withdrawals.
   task::ScoredNotes all;
   all.notes = file.notes;
   for (const notes::Note& note : all.notes)
