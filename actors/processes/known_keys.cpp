@@ -40,7 +40,9 @@ Status check_known_keys(const federation::FederationConfig& config, const Member
   KnownKeys known = before;
   for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
     const federation::HospitalConfig& hospital = config.hospitals[i];
-    const std::string key = to_hex(members.facts[i].signing_key.value());
+    const auto& signing_key = members.facts[i].signing_key;
+    HIPPOCRYPT_CHECK(signing_key.has_value());  // Every hospital's certificate has one.
+    const std::string key = to_hex(*signing_key);
     std::string& remembered = known[hospital.name];
     if (remembered.empty() || key == hospital.public_key) remembered = key;
     if (remembered == key) continue;

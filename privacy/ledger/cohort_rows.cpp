@@ -75,8 +75,9 @@ std::vector<CohortLimit> RecordedLimits::for_run(std::span<const std::string> co
                                                  double collusion_budget) const {
   std::vector<CohortLimit> limits;
   for (const std::string& cohort : cohorts) {
-    const bool keeps_collusion = std::isinf(collusion_budget) && newest_;
-    const double collusion = keeps_collusion ? before(cohort)->collusion : collusion_budget;
+    const std::optional<Limit> old = before(cohort);
+    const double collusion =
+        std::isinf(collusion_budget) && old ? old->collusion : collusion_budget;
     double& limit = limits.emplace_back(CohortLimit{cohort, budget, collusion}).limit;
     if (!is_default) continue;
     const std::optional<double> recorded = of(cohort);
@@ -89,15 +90,15 @@ std::vector<CohortLimit> RecordedLimits::for_run(std::span<const std::string> co
 std::vector<LimitRaise> RecordedLimits::raised_by(std::span<const CohortLimit> limits,
                                                   double delta) const {
   std::vector<LimitRaise> raises;
-  if (!newest_) return raises;
   for (const CohortLimit& one : limits) {
     const bool is_new = !limits_.contains(one.cohort);
-    const Limit old = *before(one.cohort);
-    if (one.limit > old.epsilon || (delta > old.delta && std::isfinite(old.epsilon)))
-      raises.push_back({one.cohort, old.epsilon, one.limit, old.delta, delta, is_new});
-    if (one.collusion_limit > old.collusion) {
+    const std::optional<Limit> old = before(one.cohort);
+    if (!old) continue;
+    if (one.limit > old->epsilon || (delta > old->delta && std::isfinite(old->epsilon)))
+      raises.push_back({one.cohort, old->epsilon, one.limit, old->delta, delta, is_new});
+    if (one.collusion_limit > old->collusion) {
       raises.push_back(
-          {one.cohort, old.collusion, one.collusion_limit, old.delta, delta, is_new, true});
+          {one.cohort, old->collusion, one.collusion_limit, old->delta, delta, is_new, true});
     }
   }
   return raises;

@@ -100,11 +100,13 @@ Status check_has_no_mark(const FederationConfig& config, std::size_t hospital) {
   for (const auto option : notes::split_file_options) files.emplace_back(own.note_fields.*option);
   for (const std::filesystem::path& file : files) {
     const auto marker = privacy::NotesMarker::read(file);
-    if (marker && !*marker) continue;
-    return known_notes_error(
-        config, file.string(),
-        marker ? fmt::format("carry the mark of the privacy account '{}'", (*marker)->hospital)
-               : "carry the mark of a privacy account");
+    if (!marker)
+      return known_notes_error(config, file.string(), "carry the mark of a privacy account");
+    if (const std::optional<privacy::NotesMarker>& found = *marker) {
+      return known_notes_error(
+          config, file.string(),
+          fmt::format("carry the mark of the privacy account '{}'", found->hospital));
+    }
   }
   return {};
 }
