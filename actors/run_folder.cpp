@@ -53,6 +53,10 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
   HIPPOCRYPT_TRY(auto run, open_folder(config, settings, folder));
   run.result.record.rounds = before.rounds;
   run.result.record.seconds = before.seconds;
+  if (before.status == federation::RunStatus::finished) {
+    run.result.record.status = before.status;
+    run.result.record.adapter = before.adapter;
+  }
   catch_up_with_journal(run);
   return run;
 }

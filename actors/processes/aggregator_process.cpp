@@ -339,6 +339,7 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
   HIPPOCRYPT_TRY(OpenRun run, open_aggregator_run(own));
   RunResult& result = run.result;
   auto& record = result.record;
+  const bool only_serves = record.status == federation::RunStatus::finished;
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(result.run_folder));
   RunObserver observer{result.run_folder, record, own.on_event};
   observer.begin(federation::metrics::run_start(own.config, record.rounds + 1));
@@ -347,6 +348,7 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
   record.seconds += seconds_since(began);
   if (!ending) record.status = federation::RunStatus::failed;
   const Status outcome = ending ? conclude(own, start, *ending, observer, result) : ending.error();
+  if (only_serves) record.status = federation::RunStatus::finished;  // however the serving ends
   HIPPOCRYPT_TRY_VOID(observer.end(outcome));
   return std::move(result);
 }

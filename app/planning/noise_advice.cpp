@@ -150,6 +150,23 @@ std::string NoiseAdvice::text() const {
          (trust.empty() ? "" : wrap_text(trust)) + wrap_text(recommendation) + change;
 }
 
+std::string NoiseAdvice::prose() const {
+  std::string text = recommendation + '\n';
+  for (const NoiseOption& option : options) {
+    text += fmt::format(
+        "- Training {}{}: {}. The remaining noise is {}, and the run spends {}{}. It relies on "
+        "{}.\n",
+        option.name == "alone" ? "" : "with ", option_title(option), option_expectation(option),
+        figure_text(option.remaining_noise, 2), epsilon_text(option.epsilon, 2),
+        option.collusion ? fmt::format(" ({} {})", epsilon_text(option.collusion->epsilon, 2),
+                                       privacy::collusion_heading)
+                         : "",
+        option_reliance(option));
+  }
+  return text + "The remaining noise is what averaging leaves in the model; less is better. " +
+         trust;
+}
+
 nlohmann::ordered_json NoiseAdvice::json() const {
   auto rows = nlohmann::ordered_json::array();
   for (const NoiseOption& option : options) {

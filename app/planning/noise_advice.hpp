@@ -28,6 +28,8 @@ struct NoiseAdvice {
   std::string trust;           ///< It says what each epsilon of shared noise relies on.
 
   std::string text() const;
+  /// Returns the same without a table. Each option is a line that begins with a dash.
+  std::string prose() const;
   nlohmann::ordered_json json() const;
 };
 

@@ -47,7 +47,7 @@ Json BackgroundProcess::state() const {
   return {{"status", status},
           {"failure", failure},
           {"reason", text_in(error, "reason")},
-          {"last_line", last_line_of(log_)}};
+          {"notices", notices_beside(log_)}};
 }
 
 }  // namespace hippocrypt::cli

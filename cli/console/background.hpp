@@ -21,7 +21,7 @@ class BackgroundProcess {
   /// Returns false if the process is not running within reach of this console.
   bool send_signal(int signal) const;
   bool is_running() const;
-  /// Returns {status, failure, reason, last_line}. The status is running, stopping, stopped or
+  /// Returns {status, failure, reason, notices[]}. The status is running, stopping, stopped or
   /// failed.
   Json state() const;
 

@@ -97,6 +97,17 @@ struct ProcessGuard {
   }
 };
 
+/// Returns the last line of a file that may be long.
+std::string last_line_of(const std::filesystem::path& path) {
+  constexpr std::streamoff most_bytes = 8192;
+  std::ifstream file{path, std::ios::binary | std::ios::ate};
+  file.seekg(std::max<std::streamoff>(0, file.tellg() - most_bytes));
+  const std::string end = read_rest(file, 2 * most_bytes).value_or("");
+  std::string_view last;
+  for (std::string_view rest = end; !rest.empty();) last = cut_at(rest, '\n');
+  return std::string{last};
+}
+
 Json notices_in(int file) {
   std::string text(most_said_bytes, '\0');
   const ssize_t size = ::pread(file, text.data(), text.size(), 0);
@@ -221,19 +232,28 @@ Json failure_beside(const std::filesystem::path& log) {
   return text_in(last, "level") == "error" ? last : Json::object();
 }
 
+Json notices_beside(const std::filesystem::path& log) {
+  constexpr std::size_t most_of_a_level = 50;
+  Json warnings = Json::array(), others = Json::array();
+  std::ifstream file{notices_file(log)};
+  for (std::string line; std::getline(file, line);) {
+    Json notice = Json::parse(line, nullptr, false);
+    const std::string level = text_in(notice, "level");
+    if (level == "info") {
+      if (others.size() == most_of_a_level) others.erase(others.begin());
+      others.push_back(std::move(notice));
+    } else if (level == "warning" && warnings.size() < most_of_a_level &&
+               std::count(warnings.begin(), warnings.end(), notice) == 0) {
+      warnings.push_back(std::move(notice));
+    }
+  }
+  warnings.insert(warnings.end(), others.begin(), others.end());
+  return warnings;
+}
+
 std::string silent_failure(int exit_code) {
   return "the program ended without a message, with exit code " + std::to_string(exit_code) +
          "; it may have been killed";
-}
-
-std::string last_line_of(const std::filesystem::path& log) {
-  constexpr std::streamoff most_bytes = 8192;
-  std::ifstream file{log, std::ios::binary | std::ios::ate};
-  file.seekg(std::max<std::streamoff>(0, file.tellg() - most_bytes));
-  const std::string end = read_rest(file, 2 * most_bytes).value_or("");
-  std::string_view last;
-  for (std::string_view rest = end; !rest.empty();) last = cut_at(rest, '\n');
-  return std::string{last};
 }
 
 }  // namespace hippocrypt::cli

@@ -43,10 +43,10 @@ inline std::filesystem::path notices_file(const std::filesystem::path& log) {
 }
 /// Returns that error as {code, level, text, reason}, or an empty object if there is none.
 Json failure_beside(const std::filesystem::path& log);
+/// Returns its first warnings, each once, and then its latest other notices, as {code, level,
+/// text}.
+Json notices_beside(const std::filesystem::path& log);
 /// Returns the cause to show for a process that has failed without sending an error.
 std::string silent_failure(int exit_code);
-
-/// Returns the last line of a file that may be long.
-std::string last_line_of(const std::filesystem::path& log);
 
 }  // namespace hippocrypt::cli

@@ -93,6 +93,7 @@ Status serve_console(const ConsoleOptions& options) {
   net::HttpRouter router;
   add_assets(router);
   add_run_routes(router, workplace);
+  add_budget_routes(router, workplace);
   add_training_routes(router, workplace);
   add_note_routes(router, workplace);
   add_download_routes(router, workplace);

@@ -68,6 +68,7 @@ Status check_may_review(const net::HttpExchange& exchange, const Workplace& work
 
 /// The workplace must outlive the router.
 void add_run_routes(net::HttpRouter& router, Workplace& workplace);
+void add_budget_routes(net::HttpRouter& router, Workplace& workplace);
 void add_training_routes(net::HttpRouter& router, Workplace& workplace);
 void add_note_routes(net::HttpRouter& router, Workplace& workplace);
 void add_download_routes(net::HttpRouter& router, Workplace& workplace);

@@ -32,11 +32,28 @@ struct StudyStep {
   CoordinatorFolder folder() const { return {{}, text("authority")}; }
 };
 
-/// Runs `study create` or `study update` with the flags that both take, and returns its warnings.
+/// Runs `study create` or `study update` with the flags that both take, and returns its notices.
 Result<Json> write_study_invitation(const StudyStep& step, std::vector<std::string> arguments) {
   HIPPOCRYPT_TRY(const auto flags, draft_flags_of(step.body, step.workplace, true));
   arguments.insert(arguments.end(), flags.begin(), flags.end());
-  return remarks_of(arguments, step.exchange, "advice", "study_advice");
+  Json notices;
+  const auto ignore = [](std::string_view) { return Status{}; };
+  HIPPOCRYPT_TRY_VOID(stream_of(arguments, step.exchange, {}, ignore, &notices));
+  return Json{{"notices", std::move(notices)}};
+}
+
+/// Returns the checks of `preflight`, also if one has failed and the command fails with it.
+Result<Json> preflight_of(const std::filesystem::path& site, const StudyStep& step) {
+  std::string output;
+  const auto keep = [&output](std::string_view piece) {
+    output += piece;
+    return Status{};
+  };
+  const Status status = stream_of({"preflight", site.string(), "--json"}, step.exchange, {}, keep);
+  Json checks = Json::parse(output, nullptr, false);
+  if (checks.contains("checks")) return checks;
+  HIPPOCRYPT_TRY_VOID(status);
+  return Error{Errc::malformed, "the program has printed no JSON"};
 }
 
 Result<Json> create_step(const StudyStep& step) {
@@ -143,6 +160,8 @@ constexpr StudyRoute study_routes[] = {
     {"/api/study/approve", approve_step, true},
     {"/api/study/revoke", revoke_step},
     {"/api/study/aggregate", aggregate_step},
+    {"/api/study/aggregate/check",
+     [](const StudyStep& step) { return preflight_of(step.folder().site_file(), step); }},
     {"/api/study/aggregate/stop",
      [](const StudyStep&) { return done(background_aggregator().stop()); }},
     {"/api/study/invitation", [](const StudyStep& step) { return invitation_summary(step.file); },
@@ -151,6 +170,8 @@ constexpr StudyRoute study_routes[] = {
     {"/api/study/answer", answer_step, true},
     {"/api/study/renew", renew_step},
     {"/api/study/join", join_step},
+    {"/api/study/join/check",
+     [](const StudyStep& step) { return preflight_of(hospital_site_file, step); }},
     {"/api/study/join/stop", [](const StudyStep&) { return done(background_hospital().stop()); }}};
 
 /// A file arrives with each step that needs it, so what was reviewed cannot be replaced meanwhile.

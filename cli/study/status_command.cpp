@@ -21,6 +21,7 @@
 #include "cli/support/output.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
+#include "federation/report/attendance.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -58,7 +59,8 @@ struct StatusView {
     rounds = status.rounds;
     rounds_planned = status.rounds_planned;
     if (is_running) {
-      state = "running";
+      // An aggregator may only be serving the adapter of a finished run again.
+      if (state != "finished") state = "running";
       if (const auto digits = app::settings_fingerprint(status)) settings_fingerprint = *digits;
     }
     for (const auto& [name, member, since] : status.hospitals) {
@@ -98,6 +100,7 @@ Status add_invited(const federation::SiteFile& site, StatusView& view) {
     } else if (state != row->state && (state == "revoked" || state == "expired")) {
       view.remarks.push_back(Notice::warning(
           "certificate_ends", fmt::format("The certificate of {} is {}.", name, state)));
+      if (state == "revoked") *row = {name, state};
     }
   }
   return {};
