@@ -1,5 +1,7 @@
 // Makes elements. Text is always text: nothing here reads markup, whatever a name contains.
 
+import { inFormWords } from "./form_words.js";
+
 /** element("a", {href: "#/", onclick: f}, "text", other) */
 export function element(tag, attributes = {}, ...children) {
   const made = document.createElement(tag);
@@ -40,15 +42,15 @@ export function select(name, options, chosen, changed = () => {}) {
     pairs.map(([value, text]) => element("option", { value, selected: value === chosen }, text)));
 }
 
-/** Returns a button that is disabled while `act` runs, and that shows its error in `failures`. */
+/** Returns a button that is disabled while `act` runs, and that shows its error as showProblem does. */
 export function action(text, act, failures, attributes = {}) {
   const made = button(text, async () => {
     made.disabled = true;
-    fill(failures);
+    clearProblem(failures);
     try {
       await act();
     } catch (error) {
-      fill(failures, problem(error)).scrollIntoView({ block: "nearest" });
+      showProblem(error, failures).scrollIntoView({ block: "nearest" });
     }
     made.disabled = false;
   }, attributes);
@@ -98,6 +100,47 @@ export const field = (text, input, help) =>
   element("label", {}, text, input, help ? element("span", { class: "soft" }, help) : null);
 
 export const problem = (error) => element("p", { class: "error", role: "alert" }, error.message ?? String(error));
+
+/** Shows a message beside an input until that is changed. Returns its element, and a function that removes it. */
+export function problemBeside(input, text) {
+  const message = element("span", { class: "error beside-field", role: "alert" }, text);
+  const remove = () => {
+    message.remove();
+    input.removeAttribute("aria-invalid");
+  };
+  const label = input.closest("label");
+  if (label && !label.classList.contains("choice")) input.after(message);
+  else (label ?? input).after(message);
+  input.setAttribute("aria-invalid", "true");
+  input.addEventListener("input", remove, { once: true });
+  input.closest("details")?.setAttribute("open", "");
+  return { message, remove };
+}
+
+/** An error of the page's own about one input, which showProblem puts beside it. */
+export const fieldError = (input, text) => Object.assign(new Error(text), { input });
+
+const problemsBesideFields = new WeakMap();
+
+/** Removes what showProblem has shown for `failures`. */
+export function clearProblem(failures) {
+  problemsBesideFields.get(failures)?.remove();
+  problemsBesideFields.delete(failures);
+  fill(failures);
+}
+
+/** Shows an error in the form's words, beside the field that it is about, or else in `failures`. Returns its element. */
+export function showProblem(error, failures) {
+  clearProblem(failures);
+  const { input, text } = error.input ? { input: error.input, text: error.message } : inFormWords(error.message ?? String(error), failures);
+  if (!input) return fill(failures, problem(text));
+  const shown = problemBeside(input, text);
+  problemsBesideFields.set(failures, shown);
+  return shown.message;
+}
+
+/** Returns a warning of the program in the words of the form around the element `near`. */
+export const formWarning = (text, near) => warning(inFormWords(text, near).text);
 
 export function table(columns, rows, attributes = {}) {
   const head = element("tr", {}, columns.map(({ name, css }) => element("th", { scope: "col", class: css }, name)));

@@ -1,6 +1,6 @@
 // Any setting of a configuration, with the help, range and choices that the program's table has for it.
 
-import { button, element, field } from "./elements.js";
+import { button, element, field, fieldError, problemBeside } from "./elements.js";
 import { get } from "./server.js";
 
 /** What the wizard asks for itself, or what stands in other places of the file. */
@@ -14,21 +14,36 @@ const settingsOf = ({ properties }) => new Map(sections.flatMap((section) =>
 const isBasic = (rule) => Number(rule["x-basic"] === true);
 
 /** A box, or a list of choices, as the setting's rule has it. */
-function inputFor(rule, value, changed) {
+function inputFor(key, rule, value, changed) {
   const choices = rule.type === "boolean" ? ["true", "false"] : rule.enum;
-  const act = { onchange: (event) => changed(event.target.value.trim()) };
+  const act = { "data-names": key, onchange: (event) => changed(event.target.value.trim()) };
   if (!choices) return element("input", { value, autocomplete: "off", ...act });
   return element("select", act, ["", ...choices].map((one) => element("option", { selected: one === value }, one)));
+}
+
+function unknownSetting(key, isAsked, known) {
+  if (isAsked) return `${key} has a field of its own; empty this box.`;
+  const beginning = key.split(".").at(-1).slice(0, 5);
+  const similar = known.filter((one) => one.split(".")[1].startsWith(beginning)).slice(0, 3);
+  return `There is no setting ${key}; choose one from the list${similar.length > 0 ? `, such as ${similar.join(" or ")}` : ""}, or empty this box.`;
+}
+
+/** Throws if a settingsForm within `part` holds a mistyped key, which must not pass for a setting that was made. */
+export function checkSettings(part) {
+  const box = part.querySelector("input[list=settings]:invalid");
+  if (!box) return;
+  box.dispatchEvent(new Event("input")); // This removes the same message.
+  throw fieldError(box, box.validationMessage);
 }
 
 /** Changes `chosen`, from keys to values, and calls `changed`. The page has questions of its own for the keys in `asked`. */
 export function settingsForm(chosen, changed, asked = []) {
   const list = element("div");
-  const form = element("details", {}, element("summary", {}, "More settings"));
+  const form = element("details", { open: Object.keys(chosen).some((key) => !elsewhere.has(key)) }, element("summary", {}, "More settings"));
   let rules = new Map();
-  const show = () => list.replaceChildren(...Object.keys(chosen).map((key) => {
+  const show = () => list.replaceChildren(...Object.keys(chosen).filter((key) => rules.has(key)).map((key) => {
     const rule = rules.get(key);
-    const input = inputFor(rule, chosen[key], (value) => {
+    const input = inputFor(key, rule, chosen[key], (value) => {
       chosen[key] = value;
       changed();
     });
@@ -38,15 +53,23 @@ export function settingsForm(chosen, changed, asked = []) {
       changed();
     }));
   }));
-  const name = element("input", { list: "settings", autocomplete: "off", class: "wide", placeholder: "training.learning_rate", onchange: () => {
+  const name = element("input", { list: "settings", autocomplete: "off", class: "wide", placeholder: "training.learning_rate", onchange: async () => {
+    await loaded;
     const key = name.value.trim();
-    if (!rules.has(key)) return;
-    chosen[key] ??= "";
-    name.value = "";
-    show();
+    const wasMistyped = !name.validity.valid;
+    const isMistyped = key !== "" && !rules.has(key);
+    name.setCustomValidity(isMistyped ? unknownSetting(key, elsewhere.has(key) || asked.includes(key), [...rules.keys()]) : "");
+    if (isMistyped) {
+      problemBeside(name, name.validationMessage);
+    } else if (key) {
+      chosen[key] ??= "";
+      name.value = "";
+      show();
+    }
+    if (isMistyped || wasMistyped) changed();
   } });
   form.append(field("Setting", name), element("datalist", { id: "settings" }), list);
-  get("/api/settings").then((schema) => {
+  const loaded = get("/api/settings").then((schema) => {
     rules = settingsOf(schema);
     for (const key of asked) rules.delete(key);
     form.querySelector("datalist").append(...[...rules].sort(([, a], [, b]) => isBasic(b) - isBasic(a))
