@@ -26,6 +26,7 @@ struct RunRequest {
   std::optional<Invocation> invocation = {};
   task::TokenMemo* tokens = nullptr;            ///< shared by simulations of a model; may be null
   std::optional<WrittenSettings> written = {};  ///< is saved there too, if files say all about it
+  bool is_temporary = false;  ///< The caller deletes the run, so the ledger home does not list it.
 };
 
 /// Finds the run to resume, checks the privacy accounts, tells warnings and forecasts, chooses the

@@ -1,6 +1,7 @@
 #include "app/training/withdrawal_watch.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "federation/client/data/cohort_selection.hpp"
@@ -45,6 +46,13 @@ bool WithdrawalWatch::has_withdrawal() {
                        });
   }
   return has_withdrawal_;
+}
+
+bool WithdrawalWatch::allows_step(RunChannel& channel, const std::atomic<bool>& stop) {
+  if (!has_withdrawal()) return true;
+  channel.pause();
+  while (!stop) std::this_thread::sleep_for(std::chrono::milliseconds{10});
+  return false;
 }
 
 }  // namespace hippocrypt::app

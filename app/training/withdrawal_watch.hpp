@@ -23,6 +23,8 @@ class WithdrawalWatch {
   /// withdrawals cannot be read. It reads them only after they have changed. Any thread may call
   /// it.
   bool has_withdrawal();
+  /// Is the run's federation::BeforeStep. After a withdrawal, it pauses the run.
+  bool allows_step(RunChannel& channel, const std::atomic<bool>& stop);
 
  private:
   const federation::FederationConfig& config_;
