@@ -1,45 +1,59 @@
-// What a run's hospitals have spent, what would still fit, and the statement to sign.
+// What is left, what a run's hospitals have spent, what would still fit, and the statement to sign.
 
-import { button, element, field, fill, hint, ifAllCollude, named, newTab, number, problem, select, table } from "./elements.js";
+import { accountsView, historiesView } from "./budget_history.js";
+import { action, busy, button, element, field, fieldError, fill, hint, ifAllCollude, named, newTab, number, pageOf, paragraph, problem, row, select, table, textBox } from "./elements.js";
 import { picture } from "./picture.js";
 import { get, getText, runPath } from "./server.js";
+import { spentText, standingView, subjectOf } from "./standing.js";
 
-const columns = [{ name: "Hospital", css: "name" }, { name: "Epsilon spent", css: "number" }, { name: "Budget", css: "number" },
-  { name: "Spent" }, { name: "Rounds that still fit", css: "number" }, { name: "Delta", css: "number" }];
+const ledgerColumns = [{ name: "Hospital", css: "name" }, { name: "Spent after this run", css: "number" }, { name: "Spent today", css: "number" },
+  { name: "Rounds that still fit", css: "number" }, { name: "Delta", css: "number" }];
+const settingsColumns = [{ name: "Hospital", css: "name" }, { name: "Spent in this run", css: "number" }, { name: "Delta", css: "number" }];
+const reportColumns = [{ name: "Hospital", css: "name" }, { name: "Reported as spent", css: "number" }, { name: "After round", css: "number" }];
 
-const epsilons = (one) => (one.epsilon_text ?? "unlimited") + ifAllCollude(one.collusion_epsilon_text);
+const ofLimit = (spent, limit) => (typeof limit === "number" ? `${spent.epsilon_text ?? "unlimited"} of ${limit}${ifAllCollude(spent.collusion_epsilon_text)}` : spentText(spent));
 
-/** The cohort is named unless it is the account's first and only one. */
-const subjectOf = (one) => (one.cohort === "first" && one.other_cohorts.length === 0 ? one.name : `${one.name}, cohort ${one.cohort}`);
-
-const row = (one) => [named(subjectOf(one)), epsilons(one), one.budget ?? "unlimited",
-  typeof one.budget === "number" ? element("progress", { max: one.budget, value: Math.min(one.epsilon, one.budget), "aria-label": "Part of the budget that is spent" }) : "-",
+const ledgerRow = (one) => [named(one.subject), one.after_run ? ofLimit(one.after_run, one.after_run.limit) : "charged nothing", ofLimit(one, one.budget),
   String(one.rounds_left ?? "no limit"), one.delta_total.toPrecision(3)];
+
+const settingsRow = (one) => [named(one.subject), spentText(one), one.delta_total.toPrecision(3)];
+
+/** Shows the last figure of each hospital that tells the aggregator its own. */
+function reportsView(reported) {
+  const last = [...new Map(reported.map((one) => [one.hospital, one])).values()];
+  return last.length > 0 && table(reportColumns, last.map((one) => [named(one.hospital), spentText(one), String(one.round)]),
+    { class: "hospitals", "aria-label": "Reported budgets" });
+}
 
 function secondEpsilon(answer) {
   const second = answer.target_collusion_epsilon_text ?? answer.sigma_collusion_epsilon_text;
   return ifAllCollude(second && `epsilon ${second}`);
 }
 
-function whatIf(run) {
-  const answer = element("div", { "aria-live": "polite" });
-  const ask = async (name, value, sentence) => {
-    try {
-      const { what_if: found } = await get(runPath(run, `/budget?${name}=${encodeURIComponent(value)}`));
-      answer.replaceChildren(...found.hospitals.map((one) => element("p", {}, sentence(one), secondEpsilon(one))));
-    } catch (error) {
-      answer.replaceChildren(problem(error));
-    }
-  };
-  const target = element("input", { inputmode: "decimal", placeholder: "5" });
-  const rounds = element("input", { inputmode: "numeric", placeholder: "100" });
-  return element("details", { class: "no-print" }, element("summary", {}, "What if the run continued?"),
-    element("div", { class: "row" }, field("Target epsilon", target),
-      button("How many more rounds?", () => ask("target-epsilon", target.value, (one) => `${one.name}: ${one.rounds_that_fit} more rounds`))),
-    element("div", { class: "row" }, field("Additional rounds", rounds),
-      button("With how much noise?", () => ask("sigma-for-rounds", rounds.value, (one) => one.sigma === null ? `${one.name}: not with any noise (${one.no_sigma})` : `${one.name}: noise multiplier ${number(one.sigma, 3)} or more`))),
-    answer);
+/** A comma before one or two digits is a decimal comma. In "1,000" it could also separate thousands. */
+const questions = [
+  { name: "target-epsilon", label: "Target epsilon", mode: "decimal", ask: "How many more rounds?",
+    pattern: /^(\d{1,6}|\d{0,6}\.\d+|\d{1,6},\d\d?)$/, complaint: "Give a number above 0, such as 9.5.",
+    sentence: (one) => `${one.name}: ${one.rounds_that_fit} more rounds` },
+  { name: "sigma-for-rounds", label: "Additional rounds", mode: "numeric", ask: "With how much noise?",
+    pattern: /^\d{1,6}$/, complaint: "Give a whole number from 1 to 999999, such as 100.",
+    sentence: (one) => (one.sigma === null ? `${one.name}: not with any noise (${one.no_sigma})` : `${one.name}: noise multiplier ${number(one.sigma, 3)} or more`) }];
+
+function questionView(run, { name, label, mode, ask, pattern, complaint, sentence }) {
+  const answer = element("div", { "aria-live": "polite", class: "user-text" });
+  const box = textBox(name, { inputmode: mode, onkeydown: (event) => event.key === "Enter" && send.click() });
+  const send = action(ask, async () => {
+    const typed = box.value.trim();
+    const value = Number(typed.replace(",", "."));
+    if (!pattern.test(typed) || value <= 0) throw fieldError(box, complaint);
+    const { what_if: found } = await get(runPath(run, `/budget?${name}=${value}`));
+    fill(answer, found.hospitals.map((one) => paragraph(sentence(one), secondEpsilon(one))));
+  }, answer);
+  return [row(field(label, box), send), answer];
 }
+
+const whatIf = (run) => element("details", { class: "no-print" }, element("summary", {}, "What if the run continued?"),
+  questions.map((question) => questionView(run, question)));
 
 /** Shows the document that one hospital signs. Printing the page prints only that. */
 function statementView(run, hospitals) {
@@ -60,102 +74,62 @@ function statementView(run, hospitals) {
     hospitals.length > 1 && field("Hospital", select("hospital", hospitals, hospitals[0], show))), sheet];
 }
 
-/** Builds the table only when it is opened, because years of runs have thousands of rounds. */
-function roundsView(summary, rounds) {
-  const details = element("details", {}, element("summary", { class: "user-text" }, summary));
-  const rows = () => rounds.map((round) => [named(round.run), String(round.round), epsilons(round), limitOf(round)]);
-  details.addEventListener("toggle", () => details.append(table(roundColumns, rows(), { class: "hospitals", "aria-label": "Rounds" })), { once: true });
-  return details;
-}
-
-function roundsOfAll(hospitals) {
-  const views = hospitals.map((one) => roundsView(`Every round of ${subjectOf(one)}`, one.rounds));
-  return views.length > 3 ? element("details", {}, element("summary", {}, "Every round"), ...views) : element("div", {}, ...views);
-}
-
 /** A coordinator signs for no ledger, and reads the model's statement. */
 async function modelStatement(run) {
   const { statement } = await get(runPath(run, "/statement"));
   return [element("h2", {}, "The model's statement"), element("pre", { class: "plain-statement" }, statement)];
 }
 
-async function showRunBudget(place, run) {
-  place.replaceChildren(element("p", { role: "status" }, "Reading the ledgers ..."));
-  try {
-    const { chart, by_settings: planned, hospitals = planned.hospitals } = await get(runPath(run, "/budget"));
-    const rest = planned ? await modelStatement(run) : [whatIf(run), statementView(run, hospitals.map((one) => one.name))];
-    fill(place, element("div", { class: "no-print" }, picture(chart),
-      table(columns, hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" }),
-      hint(planned?.remark ?? "Epsilon adds up over all training runs on a cohort of patients. The statement below says what it means."),
-      roundsOfAll(hospitals)),
-    ...rest);
-  } catch (error) {
-    place.replaceChildren(problem(error));
-  }
+async function runView(run, { chart, by_settings: planned, hospitals = planned.hospitals, reported }) {
+  const accounts = hospitals.map((one) => ({ ...one, subject: subjectOf(one.name, one.cohort, one.other_cohorts.length > 0) }));
+  const attributes = { class: "hospitals", "aria-label": "Budgets" };
+  const figures = planned ? [table(settingsColumns, accounts.map(settingsRow), attributes), hint(planned.remark), reportsView(reported)]
+    : [table(ledgerColumns, accounts.map(ledgerRow), attributes), hint("Epsilon adds up over all training runs on a cohort of patients. The statement below says what it means.")];
+  const remarks = [...new Set(accounts.flatMap((one) => one.remarks))].map((text) => element("p", { class: "note" }, text));
+  return [element("div", { class: "no-print run-budget" }, figures, remarks, picture(chart), historiesView(accounts)),
+    planned ? await modelStatement(run) : [whatIf(run), statementView(run, hospitals.map((one) => one.name))]];
 }
 
-const cohortColumns = [{ name: "Hospital", css: "name" }, { name: "Cohort", css: "name" }, { name: "Epsilon spent", css: "number" },
-  { name: "Limit now", css: "number" }, { name: "Left", css: "number" }, { name: "At delta", css: "number" }];
+const hasBudget = (run) => (run.worst_account ? run.worst_account.epsilon !== 0 : run.rounds_planned > 0);
 
-const accountColumns = [{ name: "Hospital", css: "name" }, { name: "Run", css: "name" }, { name: "Cohort", css: "name" }, { name: "Rounds", css: "number" },
-  { name: "Epsilon spent after it", css: "number" }, { name: "Limit then", css: "number" }, { name: "Last charge (UTC)" }];
-
-const roundColumns = [{ name: "Run", css: "name" }, { name: "Round", css: "number" }, { name: "Epsilon spent after it", css: "number" },
-  { name: "Limit then", css: "number" }];
-
-/** JSON has null both for no limit and for one that an earlier release did not record. */
-const limitOf = (one) => String(one.limit ?? "none on record");
-
-const leftOf = (one) => (one.left === null ? "-" : (Math.floor(one.left * 100) / 100).toFixed(2));
-
-const cohortRounds = ({ hospital, cohort }) => roundsView(`Rounds of ${hospital}, cohort ${cohort.cohort}`, cohort.rounds);
-
-const limitAt = (raise, end) => `${raise[end] ?? "unlimited"}${raise.from_delta === raise.to_delta ? "" : ` at delta ${raise[`${end}_delta`]}`}`;
-
-const raiseNotes = ({ hospital, cohort }) => cohort.raises.map((raise) => element("p", { class: "note user-text" },
-  `${hospital}, cohort ${cohort.cohort}: at ${raise.time} UTC, the run ${raise.run} raised the limit from ${limitAt(raise, "from")} to ${limitAt(raise, "to")}.`));
-
-function accountNotes({ hospital, withdrawals, cohorts_in_doubt: doubtful }) {
-  const last = withdrawals.at(-1)?.time;
-  const notes = [
-    withdrawals.length > 0 && `${hospital}: ${withdrawals.length === 1 ? "1 patient has" : `${withdrawals.length} patients have`} withdrawn${last ? `, the last at ${last} UTC` : ""}.`,
-    doubtful.length > 0 && `${hospital}: patients of the cohort ${doubtful.join(" or ")} may be in other cohorts under other IDs, and their epsilons then add up.`];
-  return notes.filter(Boolean).map((text) => element("p", { class: "note user-text" }, text));
-}
-
-/** Accounts outlive run folders: this is what counts for the next training. */
-async function accounts() {
-  const { accounts: found, home } = await get("/api/accounts");
-  if (found.length === 0) return null;
-  const cohorts = found.flatMap(({ hospital, cohorts: own }) => own.map((cohort) => ({ hospital, cohort })));
-  const totals = cohorts.map(({ hospital, cohort }) => [named(hospital), named(cohort.cohort), epsilons(cohort.at_limit_delta), limitOf(cohort), leftOf(cohort), String(cohort.at_limit_delta.delta)]);
-  const rows = found.flatMap((account) => account.runs.map((run) =>
-    [named(account.hospital), named(run.run), named(run.cohort), String(run.rounds), epsilons(run), limitOf(run), run.last_charge]));
-  return element("section", {}, element("h2", {}, "Accounts on this machine"),
-    element("p", {}, "Epsilon adds up over all training runs on a cohort of patients. Runs on synthetic notes are not on these accounts."),
-    table(cohortColumns, totals, { class: "hospitals", "aria-label": "Cohorts" }), ...cohorts.flatMap(raiseNotes), ...found.flatMap(accountNotes),
-    element("h3", {}, "By run"), table(accountColumns, rows, { class: "hospitals", "aria-label": "Accounts" }), ...cohorts.map(cohortRounds),
-    element("p", { class: "soft" }, "They are kept in ", element("code", {}, home), "; back that folder up after every run."));
-}
-
-export async function showBudget(content, run) {
-  content.append(element("h1", { class: "no-print" }, "Privacy budget"));
-  const { runs } = await get("/api/runs");
-  const names = runs.filter((one) => (one.worst_account ? one.worst_account.epsilon !== 0 : one.rounds_planned > 0)).map((one) => one.run).reverse();
+/** Choosing another run redraws only what belongs to the run, so that the list keeps the focus. */
+export async function showBudget(content, wanted) {
+  const [top, choice, all] = Array.from({ length: 3 }, () => element("div", { class: "no-print" }));
   const place = element("div");
-  const all = element("div", { class: "no-print" });
-  if (names.length === 0) {
-    content.append(element("p", {}, "No run in this folder has charged a ledger on this machine yet. Each round spends a part of its hospitals' budgets."));
-  } else {
-    const chosen = run && names.includes(run) ? run : names[0];
-    const list = select("run", names, chosen, (name) => (location.hash = `#/budget/${encodeURIComponent(name)}`));
-    content.append(element("div", { class: "no-print" }, field("Training run", list)), place);
-    showRunBudget(place, chosen);
+  content.append(element("h1", { class: "no-print" }, "Privacy budget"), choice, top, place, all);
+  const accounts = get("/api/accounts").then((found) => {
+    fill(all, accountsView(found));
+    return found.accounts;
+  }).catch((error) => {
+    fill(all, problem(error));
+    return [];
+  });
+  let chosen = null;
+  const show = async (run) => {
+    chosen = run;
+    fill(place, busy("Reading the ledgers ..."));
+    let [budget, view] = [null, null];
+    try {
+      budget = await get(runPath(run, "/budget"));
+      view = await runView(run, budget);
+    } catch (error) {
+      view = problem(error);
+    }
+    const standing = standingView(await accounts, budget);
+    if (run !== chosen) return;
+    fill(top, standing);
+    fill(place, view);
+  };
+  const names = (await get("/api/runs")).runs.filter((run) => hasBudget(run) || run.run === wanted).map(({ run }) => run).reverse();
+  if (!wanted && names.length === 0) {
+    fill(place, paragraph("No run in this folder has charged a ledger on this machine yet. Each round spends a part of its hospitals' budgets."));
+    fill(top, standingView(await accounts, null));
+    return;
   }
-  content.append(all);
-  try {
-    all.replaceChildren(...[await accounts()].filter(Boolean));
-  } catch (error) {
-    all.replaceChildren(problem(error));
-  }
+  const first = wanted || names[0];
+  fill(choice, field("Training run", select("run", names.includes(first) ? names : [first, ...names], first, (run) => {
+    history.replaceState(null, "", pageOf("budget", run));
+    show(run);
+  })));
+  show(first);
 }

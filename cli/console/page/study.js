@@ -3,9 +3,11 @@
 import { benefitAnswer, costAnswer, nextAnswer, progressAnswer } from "./answers.js";
 import { badge, button, card, element, fill, fold, hint, pageOf, paragraph, part, polling, row } from "./elements.js";
 import { get, runPath } from "./server.js";
+import { standingView } from "./standing.js";
 import { coordinatorView, creationForm } from "./study_coordinator.js";
 import { hospitalView, invitationInput } from "./study_hospital.js";
-import { fingerprint, inPageWords, memberTable } from "./study_parts.js";
+import { adviceView, inPageWords, warningTexts, warningsView } from "./study_messages.js";
+import { fingerprint, memberTable } from "./study_parts.js";
 
 function beginning(refresh, created) {
   const place = element("div", {}, paragraph("In a study, several hospitals train one model together. Each keeps its notes on its own machine."),
@@ -18,14 +20,31 @@ function beginning(refresh, created) {
 function lastRun() {
   const [title, failures] = [part(), element("div")];
   const [benefit, cost, next] = Array.from({ length: 3 }, () => part({ class: "card" }));
-  const update = (run) => {
+  const update = (run, cause) => {
     const isFinished = run?.status === "finished";
-    title.draw([run?.run, run?.status], () => run && paragraph("Run ", element("a", { href: pageOf("runs", run.run) }, run.run), " ", badge(run.status)));
+    title.draw([run?.run, run?.status, cause], () => run && [paragraph("Run ", element("a", { href: pageOf("runs", run.run) }, run.run), " ", badge(run.status)),
+      cause && element("p", { class: `${run.status === "failed" ? "error" : "note"} user-text` }, inPageWords(cause))]);
     benefit.draw(run, () => run && (isFinished ? benefitAnswer : progressAnswer)(run));
     cost.draw(run, () => run && costAnswer(run));
     next.draw([run?.run, isFinished, run?.task], () => isFinished && nextAnswer(run, failures));
   };
-  return { view: [title.place, element("div", { class: "answers" }, benefit.place, cost.place, next.place), failures], update };
+  return { title: title.place, answers: [element("div", { class: "answers" }, benefit.place, cost.place, next.place), failures], update };
+}
+
+/** Reading ledgers takes processor time from the run, so they are read only when `known()` changes, and for a new round at most every five seconds. */
+function standing(known) {
+  const answers = part();
+  let last = { event: "", progress: "", time: 0 };
+  const refresh = async () => {
+    const { run, status, ownName, rounds, lateRounds } = known();
+    const [event, progress] = [JSON.stringify([run, status, ownName]), JSON.stringify([rounds, lateRounds])];
+    if (event === last.event && (progress === last.progress || Date.now() - last.time < 5000)) return;
+    const [all, budget] = await Promise.all([ownName ? get("/api/accounts") : { accounts: [] }, run ? get(runPath(run, "/budget")) : null]);
+    last = { event, progress, time: Date.now() };
+    const own = all.accounts.filter(({ hospital }) => hospital === ownName);
+    answers.draw([own, budget], () => standingView(own, budget));
+  };
+  return [answers.place, polling(refresh, 1000)];
 }
 
 /** A hospital's question is slow and is logged by the aggregator, so it is asked only when `known()` changes, or twice a minute. */
@@ -38,11 +57,12 @@ function members(known) {
     const { connections } = known();
     const key = JSON.stringify(known());
     if (key === last.key && Date.now() - last.time < 30000) return;
-    const { hospitals, notices, missing, needed, roster_fingerprint: roster } = await get("/api/study/status");
+    const { hospitals, notices, missing, needed, roster_fingerprint: roster, settings_fingerprint: settings } = await get("/api/study/status");
     last = { key, time: Date.now() };
-    const now = hospitals.map((one) => (one.state === "connected" && connections[one.name] === "not connected" ? { name: one.name, state: "not connected" } : one));
-    list.draw([now, notices, needed, roster], () => [memberTable(now), missing.length > 0 && hint(`Missing, ${missing.length} of ${now.length}: ${missing.join(", ")}.`),
+    const now = hospitals.map((one) => (one.state === "connected" && connections[one.name] === "not connected" ? { ...one, state: "not connected", since: null } : one));
+    list.draw([now, notices, needed, roster, settings], () => [memberTable(now), missing.length > 0 && hint(`Missing, ${missing.length} of ${now.length}: ${missing.join(", ")}.`),
       needed > 0 && hint(`With shared noise, every round needs ${needed} hospitals.`), roster && [paragraph("All hospitals compare this roster fingerprint with each other."), fingerprint(roster)],
+      settings && fold("The fingerprint of the offered settings", hint("The coordinator tells it to the hospitals that review new settings."), fingerprint(settings)),
       notices.filter(({ code }) => code !== "final_adapter").map(remarkView)]);
   };
   return [list.place, polling(refresh, 2000)];
@@ -50,13 +70,13 @@ function members(known) {
 
 export function showStudy(content) {
   const [title, advice, run] = [element("h1", { class: "user-text" }, "Study"), element("div"), lastRun()];
-  const [status, steps] = [part(), part()];
+  const [warnings, status, steps] = [part(), part(), part()];
   let [views, known, turns, shownTurn, stepsTaken] = [{}, {}, 0, 0, 0];
   const stepped = () => {
     ++stepsTaken;
     return refresh();
   };
-  const created = (said) => refresh().then(() => fill(advice, said));
+  const created = (said) => refresh().then(() => fill(advice, card("What to expect", adviceView(said))).scrollIntoView());
   const stepsView = ({ coordinator, hospital, control }) => {
     if (!control) return hint("The password does not allow changes to a study. Whoever runs the console allows them with --control.");
     if (!coordinator && !hospital) return beginning(refresh, created);
@@ -72,12 +92,17 @@ export function showStudy(content) {
     if (turn < shownTurn) return;
     shownTurn = turn;
     title.textContent = `Study ${(coordinator ?? hospital)?.study ?? ""}`;
-    known = { stepsTaken, status: shown?.status, rounds: shown?.rounds, connections: Object.fromEntries(shown?.hospitals.map((one) => [one.name, one.connection]) ?? []) };
-    run.update(shown);
+    known = { stepsTaken, ownName: hospital?.name, run: shown?.run, status: shown?.status, rounds: shown?.rounds,
+      lateRounds: shown?.hospitals.map((one) => one.late_rounds),
+      connections: Object.fromEntries(shown?.hospitals.map((one) => [one.name, one.connection]) ?? []) };
+    const processes = [coordinator, hospital].filter(Boolean).map((role) => role.process);
+    warnings.draw([...processes.flatMap(({ notices }) => warningTexts(notices)), ...shown?.warnings ?? [], ...shown?.privacy_warnings ?? []], warningsView);
+    // The failure of a process that the console has started is shown beside its buttons.
+    run.update(shown, processes.some(({ failure }) => failure) ? null : shown?.failure || null);
     status.draw(Boolean(coordinator || hospital?.is_approved), (isMember) => isMember && members(() => known));
     steps.draw([coordinator?.has_authority, hospital?.name], () => stepsView(roles));
     if (coordinator) views.coordinator?.update(coordinator);
     if (hospital) views.hospital?.update(hospital);
   };
-  fill(content, title, polling(refresh, 1500), advice, run.view, status.place, steps.place);
+  fill(content, title, polling(refresh, 1500), run.title, standing(() => known), advice, warnings.place, status.place, run.answers, steps.place);
 }

@@ -1,28 +1,32 @@
 // The coordinator creates a study, approves its hospitals, runs the aggregator and prepares later runs.
 
-import { action, card, checkbox, choice, confirmed, element, field, fields, fill, fold, hint, listIn, paragraph, part, row, select, textBox, warning } from "./elements.js";
+import { action, badge, card, checkbox, choice, confirmed, element, field, fieldError, fields, fill, fold, hint, listIn, paragraph, part, row, select, textBox, warning } from "./elements.js";
 import { isActive } from "./jobs.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
 import { optionFields } from "./options.js";
-import { settingsForm } from "./settings.js";
-import { afterTicking, fileLink, fingerprint, heading, processView, step, studyFile } from "./study_parts.js";
+import { checkSettings, settingsForm } from "./settings.js";
+import { adviceView } from "./study_messages.js";
+import { afterTicking, decimalIn, fileLink, fingerprint, heading, preflightView, processView, step, studyFile } from "./study_parts.js";
 import { tasks } from "./tasks.js";
 import { promptExamples } from "./public_tables.js";
 import { instructionField } from "./written_answers.js";
 import { noiseChoice, privacyFields } from "./wizard_privacy.js";
 
 const assignments = (settings) => Object.entries(settings).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`);
-const adviceView = ({ warnings, advice }) => [warnings.map(warning), advice.trim() && element("pre", { class: "user-text" }, advice.trim())];
 
-function required(values) {
-  const missing = Object.keys(values).filter((name) => !values[name]?.trim());
-  if (missing.length > 0) throw new Error(`Fill in ${missing.join(", ")}.`);
+/** Each box has the flags and settings that the program's messages name it by. */
+const boxFor = (name, names, attributes = {}) => textBox(name, { "data-names": names, ...attributes });
+
+function requireAnswers(form, names) {
+  const empty = names.map((name) => form.querySelector(`[name=${name}]`)).find((box) => !box.disabled && !box.value.trim());
+  if (empty) throw fieldError(empty, "Fill in this box.");
 }
 
-/** Calls `created` with the program's warnings and advice. */
+/** Calls `created` with the program's notices. */
 export function creationForm(created) {
   const [answers, settings, failures] = [{ model: "", effort: "standard" }, {}, element("div")];
-  const [name, hospitals, aggregator, server, values] = ["study", "hospitals", "aggregator", "server", "values"].map((key) => textBox(key));
+  const [name, hospitals, values] = [boxFor("study", "--name"), boxFor("hospitals", "--hospital"), boxFor("values", "--labels --kinds")];
+  const [aggregator, server] = [textBox("aggregator"), textBox("server")];
   const instruction = element("div", { hidden: true }, instructionField(answers));
   const task = select("task", Object.entries(tasks).filter(([name]) => name !== "assertion").map(([name, { title }]) => [name, title]), Object.keys(tasks)[0],
     (chosen) => {
@@ -30,13 +34,13 @@ export function creationForm(created) {
       instruction.hidden = chosen !== "generation";
     });
   const create = action("Create the study", async () => {
-    required({ "the name": name.value, "the hospitals": hospitals.value, "the aggregator's address": aggregator.value,
-      "the kinds or labels": values.disabled ? "none" : values.value, epsilon: answers.epsilon, "the number of patients": answers.patients });
-    await created(adviceView(await step("create", { ...answers, name: name.value.trim(), hospitals: listIn(hospitals.value),
+    requireAnswers(form, ["study", "hospitals", "aggregator", "values", "epsilon", "patients"]);
+    checkSettings(form);
+    await created(await step("create", { ...answers, name: name.value.trim(), hospitals: listIn(hospitals.value),
       aggregator: aggregator.value.trim(), server: server.value.trim(), task: task.value, values: values.disabled ? [] : listIn(values.value),
-      instruction: instruction.hidden ? "" : answers.instruction, settings: assignments(settings) })));
+      instruction: instruction.hidden ? "" : answers.instruction, settings: assignments(settings) }));
   }, failures, { class: "main", disabled: true });
-  return card("A new study", fields(
+  const form = card("A new study", fields(
     field("Name of the study", name, "Use letters, digits and hyphens."),
     field("Hospitals", hospitals, "Give the names of their privacy accounts, with commas between them."),
     field("Address of this machine", aggregator, "The hospitals reach the aggregator there, such as sums.example.org:8443."),
@@ -50,6 +54,7 @@ export function creationForm(created) {
   privacyFields(answers), noiseChoice(answers, () => {}),
   fold("More options", optionFields("study", (flag) => !["--kinds", "--labels"].includes(flag), answers)),
   settingsForm(settings, () => {}, ["privacy.noise", "head.tokens"]), failures, row(create));
+  return form;
 }
 
 /** Returns one button for all requests. `taken` also holds the messages about files that were refused. */
@@ -74,16 +79,19 @@ const answersView = ([names, hasRoster]) => [row(names.map((name) => fileLink(`$
 
 function laterRunForm(role, send) {
   const [settings, outcome] = [{}, element("div")];
-  const [run, epsilon, budget, rounds] = ["next-run", "next-epsilon", "next-budget", "next-rounds"].map((key) => textBox(key));
-  const hospitals = textBox("next-hospitals", { value: role.hospitals.join(", ") });
+  const [run, rounds] = [boxFor("next-run", "--run run.name"), boxFor("next-rounds", "--rounds")];
+  const [epsilon, budget] = [boxFor("next-epsilon", "--epsilon"), boxFor("next-budget", "--budget")];
+  const hospitals = boxFor("next-hospitals", "--hospital", { value: role.hospitals.join(", ") });
   const update = async () => {
-    const said = await send("update", { run: run.value.trim(), budget: budget.value.trim(), hospitals: listIn(hospitals.value),
-      settings: assignments({ ...settings, "privacy.epsilon": epsilon.value.trim(), "run.rounds": rounds.value.trim() }) });
+    checkSettings(form);
+    const said = await send("update", { run: run.value.trim(), budget: decimalIn(budget), hospitals: listIn(hospitals.value),
+      settings: assignments({ ...settings, "privacy.epsilon": decimalIn(epsilon), "run.rounds": rounds.value.trim() }) });
     fill(outcome, adviceView(said), paragraph("The settings are saved. The aggregator offers them from its next start, and a new hospital needs the new invitation."));
   };
-  return fold("Change the settings for a later run", hint("An empty box keeps its setting. Do not choose settings by looking at earlier results."),
-    fields(field("Name of the next run", run), field("Epsilon", epsilon), field("Budget over all runs", budget), field("Rounds", rounds), field("Hospitals", hospitals)),
+  const form = fold("Change the settings for a later run", hint("An empty box keeps its setting. Do not choose settings by looking at earlier results."),
+    fields(field("Name of the next run", run), field("Epsilon of this run", epsilon), field("Limit for all runs", budget), field("Rounds", rounds), field("Hospitals", hospitals)),
     settingsForm(settings, () => {}), row(action("Save the settings", update, outcome)), outcome);
+  return form;
 }
 
 function revocationForm(hospitals, send) {
@@ -97,6 +105,12 @@ function revocationForm(hospitals, send) {
   return fold("Shut a hospital out", row(field("Hospital", hospital), action("Revoke", revoke, outcome, { class: "danger" })), outcome);
 }
 
+function aggregatorState(role) {
+  if (role.process.status === "stopping") return paragraph(badge("stopping"));
+  if (role.has_begun && role.run_status === "finished") return paragraph(badge("finished"), " The aggregator serves the run's adapter to hospitals that missed the end.");
+  return paragraph(badge("running"), " The table above shows which hospitals are connected.");
+}
+
 function aggregatorButtons(role, send, failures) {
   if (isActive(role.process)) return row(action("Stop the aggregator", () => send("aggregate/stop"), failures));
   if (role.run_status === "running") return hint("The aggregator was started outside the console.");
@@ -108,7 +122,7 @@ function aggregatorButtons(role, send, failures) {
   return [missing.length > 0 && hint(`The run still needs a request from ${missing.join(", ")}.`),
     role.run_status === "finished" && choice(continues, `Start from the adapter of ${role.run}`),
     row(action(`${role.has_begun ? "Resume" : "Start"} the run ${role.next_run}`,
-      () => send("aggregate", { start: continues.checked ? role.run : "" }), failures, { class: "main" }))];
+      () => send("aggregate", { start: continues.checked ? role.run : "" }), failures, { class: "main" })), preflightView("aggregate")];
 }
 
 /** Returns the view, and a function that brings it up to date without touching its forms. */
@@ -125,7 +139,7 @@ export function coordinatorView(first, refresh) {
     heading("3. Run the aggregator"), process.place, buttons.place, failures, laterRunForm(first, send), revocation.place);
   const update = (role) => {
     answers.draw([role.answered, role.shares_noise && role.hospitals.every((name) => role.answered.includes(name))], answersView);
-    process.draw(role.process, processView);
+    process.draw([role.process, role.has_begun, role.run_status], () => processView(role.process, aggregatorState(role)));
     buttons.draw({ ...role, process: role.process.status }, () => aggregatorButtons(role, send, failures));
     revocation.draw(role.hospitals, (names) => revocationForm(names, send));
   };

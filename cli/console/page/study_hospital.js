@@ -1,10 +1,11 @@
 // A hospital reviews an invitation, sends its request, joins, and accepts changed settings.
 
-import { action, busy, card, checkbox, choice, element, field, fields, fill, fold, hint, paragraph, part, problem, row, select, table, textBox, warning } from "./elements.js";
+import { action, badge, busy, card, checkbox, choice, element, field, fields, fill, fold, hint, paragraph, part, problem, row, select, table, textBox, warning } from "./elements.js";
 import { isActive } from "./jobs.js";
 import { modelChoice } from "./model_choice.js";
 import { singleSource } from "./note_source.js";
-import { afterComparing, afterTicking, fileLink, fingerprint, heading, inPageWords, processView, step, studyFile } from "./study_parts.js";
+import { checksView, inPageWords } from "./study_messages.js";
+import { afterComparing, afterTicking, decimalIn, fileLink, fingerprint, heading, preflightView, processView, step, studyFile } from "./study_parts.js";
 
 /** The program writes each term as a heading with a colon, and indents its further lines. */
 const termsView = (terms) => element("dl", { class: "terms user-text" }, terms.trim().split(/\n(?=\S)/).map((term) => {
@@ -19,18 +20,16 @@ const changesView = (changes) => table([{ name: "Setting", css: "name" }, { name
   changes.map((change) => [change.key, settingValue(change.before), settingValue(change.after),
     change.concerns_privacy ? element("strong", { class: "warn" }, "yes") : "no"]), { class: "hospitals", "aria-label": "Changed settings" });
 
-function checksView(checks) {
-  const sentences = (...states) => checks.filter(({ state }) => states.includes(state)).map(({ check, text }) => inPageWords(`${check}: ${text}`));
-  return [sentences("failed").map(problem), sentences("warning").map(warning), fold("What was checked", sentences("passed", "skipped").map((text) => hint(text)))];
-}
-
 /** Shows in `place` what `request` would accept. Its button accepts exactly that. */
 async function review(place, request, isFirst, accepted) {
   const waiting = busy("Checking the model, the notes and the budget ...");
   fill(place, waiting);
-  const { terms, new_terms: newTerms, changes, checks, passed, fingerprint: digits, needs_consent: needsConsent, roster_fingerprint: roster } = await step("accept", request);
+  const { terms, new_terms: newTerms, has_new_terms: hasNewTerms, changes, checks, passed, fingerprint: digits,
+    needs_consent: needsConsent, roster_fingerprint: roster } = await step("accept", request);
   if (!waiting.isConnected) return;
-  if (!request.file && changes.length === 0 && !needsConsent && !request.collusion_budget) return fill(place, paragraph("The aggregator offers the settings that you have accepted."));
+  if (!request.file && changes.length === 0 && !needsConsent && !request.collusion_budget && !hasNewTerms) {
+    return fill(place, paragraph("The aggregator offers the settings that you have accepted."), checksView(checks));
+  }
   const failures = element("div");
   const accept = async () => {
     await step("accept", { ...request, fingerprint: digits, shared_noise: needsConsent ? roster : "" });
@@ -39,16 +38,17 @@ async function review(place, request, isFirst, accepted) {
   };
   const consent = needsConsent && [paragraph("Compare this roster fingerprint with the other hospitals, not through the coordinator."), fingerprint(roster),
     afterTicking("Every other hospital has itself told me this fingerprint, and we rely on their noise.", "Consent to shared noise", accept, failures)];
-  fill(place, heading("What you agree to"), termsView(newTerms), fold("The terms in full", termsView(terms)),
-    isFirst ? fold("All settings", changesView(changes)) : changesView(changes), checksView(checks),
-    passed && (consent || (request.file ? afterComparing(digits, "coordinator", "Accept the invitation", accept, failures)
-      : row(action("Accept these settings", accept, failures, { class: "main" })))), failures);
+  const acceptance = request.file ? afterComparing(digits, "coordinator", "Accept the invitation", accept, failures)
+    : [paragraph("The coordinator can tell you the fingerprint of these settings."), fingerprint(digits), row(action("Accept these settings", accept, failures, { class: "main" }))];
+  fill(place, heading("What was checked"), checksView(checks), heading("What you agree to"), termsView(newTerms), fold("The terms in full", termsView(terms)),
+    isFirst ? fold("All settings", changesView(changes)) : changes.length > 0 && changesView(changes),
+    passed ? consent || acceptance : problem("You cannot accept while a check fails. Mend its cause, and review the terms again."), failures);
 }
 
 const collusionField = (box) => field("Your own collusion budget", box, "With shared noise, this optional limit is on the epsilon that holds if all other hospitals collude.");
 
 function rareChoices() {
-  const [practice, start] = [checkbox(), textBox("start", { class: "wide" })];
+  const [practice, start] = [checkbox({ name: "practice" }), textBox("start", { class: "wide" })];
   return {
     view: fold("Practice notes, or a start adapter", choice(practice, "The notes are for practice: synthetic or public, so settings without protection are allowed."),
       field("Folder of the adapter that the run starts from", start, "It is needed only if the study names one.")),
@@ -60,13 +60,13 @@ function rareChoices() {
 async function invitationForm(file, ownName, accepted) {
   const { study, hospitals, model, shares_noise: sharesNoise } = await step("invitation", file);
   const answers = { model: /[/:]/.test(model) ? model : "" };
-  const [terms, rare, budget] = [element("div"), rareChoices(), textBox("own-budget", { inputmode: "decimal" })];
+  const [terms, rare, budget] = [element("div"), rareChoices(), textBox("own-budget", { inputmode: "decimal", "data-names": "hospital.budget" })];
   const name = select("own-name", ownName ? [ownName] : [["", "Not chosen"], ...hospitals]);
-  const collusion = textBox("own-collusion-budget", { inputmode: "decimal" });
+  const collusion = textBox("own-collusion-budget", { inputmode: "decimal", "data-names": "hospital.collusion_budget" });
   const chosen = { source: null, hasModel: false };
   const show = action("Review the terms", () => review(terms,
-    { ...file, ...answers, ...rare.values(), name: name.value, notes: chosen.source?.request, budget: budget.value.trim(),
-      collusion_budget: collusion.value.trim() }, !ownName, accepted),
+    { ...file, ...answers, ...rare.values(), name: name.value, notes: chosen.source?.request, budget: decimalIn(budget),
+      collusion_budget: decimalIn(collusion) }, !ownName, accepted),
   terms, { class: "main", disabled: !ownName });
   const changed = (changes) => {
     Object.assign(chosen, changes);
@@ -91,6 +91,17 @@ function certificateSteps(role, send) {
   return role.is_approved ? fold("Renew the certificate", renew, failures, request, answer) : [request, answer, fold("If the request has expired", renew, failures)];
 }
 
+const connectionCodes = { connected: true, reconnected: true, unreachable: false, disconnected: false, connection_lost: false };
+
+/** The codes of the hospital's notices say whether it is connected, also before it has a run. */
+function participationState({ status, notices }) {
+  const last = notices.findLast(({ code }) => code in connectionCodes);
+  if (status === "stopping") return paragraph(badge(status));
+  if (!last) return paragraph(badge("starting"), " The hospital checks its files, and connects to the aggregator.");
+  if (connectionCodes[last.code]) return paragraph(badge("connected"), " The hospital takes part in the run.");
+  return element("p", { class: "user-text" }, badge("not connected"), ` The hospital keeps trying: ${inPageWords(last.text)}`);
+}
+
 function joinButtons(role, send, failures) {
   if (isActive(role.process)) return row(action("Stop taking part", () => send("join/stop"), failures));
   if (role.run_status === "running") return hint("This hospital was started outside the console.");
@@ -109,16 +120,16 @@ function joinButtons(role, send, failures) {
 export function hospitalView(first, refresh) {
   const [process, buttons, settings, certificate] = Array.from({ length: 4 }, () => part());
   const [failures, terms, rare] = [element("div"), element("div"), rareChoices()];
-  const collusion = textBox("collusion-budget", { inputmode: "decimal", oninput: () => fill(terms) });
+  const collusion = textBox("collusion-budget", { inputmode: "decimal", "data-names": "hospital.collusion_budget", oninput: () => fill(terms) });
   const send = (name, body) => step(name, body).finally(refresh);
   const view = card(`As the hospital ${first.name}`, process.place, buttons.place, failures, settings.place, certificate.place,
     fold("Accept a new invitation, or change the notes", invitationInput(first.name, refresh)));
   const update = (role) => {
-    process.draw(role.process, processView);
+    process.draw(role.process, () => processView(role.process, participationState(role.process)));
     buttons.draw({ ...role, process: role.process.status }, () => role.is_approved && joinButtons(role, send, failures));
     settings.draw(role.is_approved, () => role.is_approved &&
-      [row(action("Review the aggregator's settings", () => review(terms, { ...rare.values(), collusion_budget: collusion.value.trim() }, false, refresh), terms)),
-        terms, rare.view, fold("A limit for shared noise", collusionField(collusion))]);
+      [row(action("Review the aggregator's settings", () => review(terms, { ...rare.values(), collusion_budget: decimalIn(collusion) }, false, refresh), terms)),
+        terms, rare.view, fold("A limit for shared noise", collusionField(collusion)), preflightView("join")]);
     certificate.draw([role.is_approved, role.request_fingerprint], () => certificateSteps(role, send));
   };
   return { view, update };

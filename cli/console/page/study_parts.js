@@ -1,20 +1,16 @@
 // What the coordinator's and the hospital's side of a study share.
 
-import { action, badge, checkbox, choice, element, field, fill, link, moment, named, problem, row, table } from "./elements.js";
+import { action, badge, busy, checkbox, choice, duration, element, field, fill, fold, link, moment, named, paragraph, problem, row, table } from "./elements.js";
+import { isActive } from "./jobs.js";
 import { post } from "./server.js";
-
-/** Remedies name flags and commands. Unlike the words around them, those never change. */
-const controls = [
-  [/(`[^`]*)?--first-use`?/, "the tick box below"],
-  ["--allow-overlap", "the tick box for an overlap"],
-  ["--practice", "the tick for practice notes"],
-  [/--(model|run|authority|start)(?![\w-])/, "its box on this page"],
-  ["`hippocrypt study accept`", "“Review the aggregator's settings”"]];
-export const inPageWords = (sentence) => controls.reduce((text, [flag, words]) => text.replace(flag, words), sentence);
+import { checksView, inPageWords, withControls } from "./study_messages.js";
 
 export const step = (name, body) => post(`/api/study/${name}`, body).catch((error) => {
-  throw new Error(inPageWords(error.message));
+  throw Object.assign(error, { message: withControls(error.message) });
 });
+
+/** Returns the text of a box for a number, in which a comma before one or two digits is a decimal comma. */
+export const decimalIn = (box) => box.value.trim().replace(/^(\d+),(\d\d?)$/, "$1.$2");
 
 export const heading = (text) => element("h3", {}, text);
 export const fingerprint = (digits) => element("p", {}, element("code", { class: "fingerprint" }, digits));
@@ -30,7 +26,7 @@ export function studyFile(label, name, take, together = null) {
   const input = element("input", { type: "file", name, multiple: Boolean(together), onchange: async () => {
     const files = [...input.files];
     const taken = [];
-    for (const file of files) taken.push(await read(file).catch(problem));
+    for (const file of files) taken.push(await read(file).catch((error) => problem(inPageWords(error.message))));
     fill(place, together ? together(taken) : taken);
     input.value = "";
   } });
@@ -46,12 +42,33 @@ export function afterTicking(statement, text, act, failures) {
 
 export const afterComparing = (digits, who, ...button) => [fingerprint(digits), afterTicking(`The ${who} has told me this fingerprint by phone.`, ...button)];
 
-export function processView({ status, failure, last_line: lastLine }) {
-  if (failure) return problem(inPageWords(failure));
-  return status !== "stopped" && element("p", { class: "soft user-text" }, badge(status), ` ${lastLine}`);
+/** Returns a button that runs `preflight` for the party whose process `name` starts. */
+export function preflightView(name) {
+  const outcome = element("div", { "aria-live": "polite" });
+  const check = async () => {
+    fill(outcome, busy("Checking the keys, the model, the machine and the network ..."));
+    const { checks, passed } = await step(`${name}/check`);
+    fill(outcome, passed && paragraph("No check has failed."), checksView(checks));
+  };
+  return [row(action("Check this machine", check, outcome)), outcome];
 }
 
+/** Shows a party's process. Its warnings are at the top of the page, and `state` says more while it runs. */
+export function processView({ status, failure, notices }, state) {
+  const messages = notices.filter(({ level }) => level === "info");
+  return [failure ? problem(inPageWords(failure)) : isActive({ status }) && state,
+    messages.length > 0 && fold("Messages", messages.map(({ text }) => element("p", { class: "note user-text" }, inPageWords(text))))];
+}
+
+const memberStates = { awaited: "not connected", done: "has the final adapter" };
+const stateColumns = [{ name: "Hospital", css: "name" }, { name: "State" }];
+const roundColumns = [{ name: "Rounds counted", css: "number" }, { name: "Rounds late", css: "number" }, { name: "Last round took", css: "number" }];
+
+/** Only the aggregator knows the rounds of all hospitals. */
 export function memberTable(hospitals) {
-  const rows = hospitals.map(({ name, state, since }) => [named(name), badge(state), since ? moment(since) : "-"]);
-  return rows.length > 0 && table([{ name: "Hospital", css: "name" }, { name: "State" }, { name: "Since" }], rows, { class: "hospitals", "aria-label": "Hospitals of the study" });
+  const hasRounds = hospitals.some((one) => "rounds_counted" in one);
+  const stateCell = ({ state, since }) => element("span", {}, badge(memberStates[state] ?? state), Boolean(since) && ` since ${moment(since)}`);
+  const roundCells = (one) => [String(one.rounds_counted), String(one.late_rounds), duration(one.round_seconds) ?? "-"];
+  const rows = hospitals.map((one) => [named(one.name), stateCell(one), ...(hasRounds ? roundCells(one) : [])]);
+  return rows.length > 0 && table([...stateColumns, ...(hasRounds ? roundColumns : [])], rows, { class: "hospitals", "aria-label": "Hospitals of the study" });
 }

@@ -29,6 +29,7 @@ Json proposal_json(const Proposal& proposal) {
   Json review = checks_json(proposal.checks);
   review["terms"] = terms_text(proposal);
   review["new_terms"] = new_terms_text(proposal);
+  review["has_new_terms"] = stored_terms_text(proposal) != proposal.accepted_terms;
   review["fingerprint"] = proposal.offer.fingerprint;
   review["roster_fingerprint"] = proposal.roster_fingerprint;
   review["needs_consent"] = proposal.needs_consent;
