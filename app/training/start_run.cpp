@@ -1,7 +1,5 @@
 #include "app/training/start_run.hpp"
 
-#include <thread>
-
 #include "actors/processes/hospital_process.hpp"
 #include "actors/simulation.hpp"
 #include "app/inference/scoring/count_details.hpp"
@@ -245,9 +243,11 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(reservations_.name_run(folder));
     channel_.attach(folder_ = folder);
     HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
-    HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder));
+    if (!request_.is_temporary) {
+      HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder));
+      list_internal_run(intended(), folder, channel_);
+    }
     HIPPOCRYPT_TRY_VOID(record_partitions(intended(), folder, channel_));
-    list_internal_run(intended(), folder, channel_);
     std::error_code ignored;  // A run that trains again replaces its verdict.
     std::filesystem::remove(folder / verdict_file, ignored);
     // A simulation resumes with its saved overrides, so those of one resumption must not stay.
@@ -265,9 +265,7 @@ class RunStarter {
     engine.resources = resources_;
     engine.resources.pairs_losses = judges_by_losses(config());
     engine.resources.before_step = [this](const std::atomic<bool>& stop) {
-      if (!withdrawals_.has_withdrawal()) return;
-      channel_.pause();
-      while (!stop) std::this_thread::sleep_for(std::chrono::milliseconds{10});
+      return withdrawals_.allows_step(channel_, stop);
     };
     engine.is_capped = is_any_capped(intended());
     engine.stop = &channel_.stop();
