@@ -26,6 +26,7 @@ hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp app/records/page/h
   hippocrypt::app report_asset ${CMAKE_CURRENT_SOURCE_DIR}/records/page/report.css)
 hippocrypt_library(app_result
   COLD records/result records/page ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
+       records/plot/chart_frame.cpp records/plot/epsilon_plot.cpp records/plot/svg_chart.cpp
   LIBS app_common)
 
 hippocrypt_library(app_hospital

@@ -116,12 +116,35 @@ double without_amplification(const privacy::BudgetReport& report) {
                              : std::numeric_limits<double>::infinity();
 }
 
+/// Says what this run, as opposed to earlier ones, has charged to an account.
+struct OwnCharges {
+  bool has_trained = false;
+  bool has_scored = false;
+
+  bool any() const { return has_trained || has_scored; }
+};
+
+OwnCharges own_charges(const federation::RunRecord& record, const HospitalBudget& budget) {
+  const privacy::BudgetReport& report = budget.report;
+  const auto run = &privacy::BudgetReportRow::run;
+  return {std::ranges::contains(report.rows, record.run, run),
+          std::ranges::contains(report.evaluation.rows, record.run, run)};
+}
+
+/// The account of a run that has charged nothing is today's, with today's limit.
+std::string uncharged_lines(const HospitalBudget& budget) {
+  const privacy::BudgetReport& report = budget.report;
+  std::string text = privacy::charge_sentence(budget.name, false, false) + '\n';
+  if (!budget.last) return text;
+  return fmt::format(
+      "{}Its other runs, as of today: {}.\n", text,
+      privacy::spent_text({report.spent.epsilon, report.collusion, report.budget, budget.subject()}));
+}
+
 std::string of_hospital(const federation::RunRecord& record, const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
-  if (!budget.last.has_value()) {
-    return fmt::format("{}: nothing was released from {}, so epsilon is 0\n", budget.name,
-                       report.names_cohort() ? "its cohort " + report.cohort : "its data");
-  }
+  const OwnCharges own = own_charges(record, budget);
+  if (!budget.last || !own.any()) return uncharged_lines(budget);
   const privacy::LedgerEntry& last = *budget.last;
   TextTable table{{{budget.name}, {"epsilon and what it means"}}};
   table.add_row({"unit", privacy::unit_text(to_string(report.unit))});
@@ -165,8 +188,24 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
                                        report.limit_delta.value_or(report.delta))});
   table.add_row({"last charge", date_of(last.unix_time_s)});
   table.add_row({"ledger head", to_hex(budget.head)});
-  std::string text = table.str();
+  std::string text =
+      privacy::charge_sentence(budget.name, own.has_trained, own.has_scored) + '\n' + table.str();
   for (const auto& remark : statement_remarks(record, budget)) text += remark.text + '\n';
+  return text;
+}
+
+std::string hospitals_text(const federation::RunRecord& record,
+                           const std::vector<HospitalBudget>& budgets) {
+  std::string text;
+  const auto is_charged = [&record](const auto& one) { return own_charges(record, one).any(); };
+  if (std::ranges::any_of(budgets, is_charged)) {
+    text = wrap_text(
+               "Each account is shown as it was at this run's last charge, with the budget of that "
+               "time. Earlier runs count too, unless they used other cohorts. `hippocrypt budget "
+               "--accounts` shows today's figures.") +
+           '\n';
+  }
+  for (const HospitalBudget& budget : budgets) text += of_hospital(record, budget) + '\n';
   return text;
 }
 
@@ -176,28 +215,46 @@ std::string clause_lines(const char* heading, const privacy::Clauses& clauses) {
   return text;
 }
 
+/// Returns a sentence for each kind of reservation that an account has and the model has not. They
+/// concern the hospital's figures, so they do not change whether the model may leave.
+std::vector<std::string> account_checks(const privacy::Statement& model,
+                                        const federation::RunRecord& record,
+                                        const std::vector<HospitalBudget>& budgets) {
+  std::set<std::string> said{"own_ledger", "unit_is_note"};  // The answer accounts for these two.
+  for (const privacy::Clause& one : model.reservations) said.insert(one.code);
+  std::vector<std::string> sentences;
+  for (const HospitalBudget& budget : budgets) {
+    if (!own_charges(record, budget).any()) continue;
+    for (const privacy::Clause& one : account_reservations(record, budget)) {
+      if (said.insert(one.code).second) sentences.push_back(without_controls(one.sentence()));
+    }
+  }
+  return sentences;
+}
+
+/// Says what a reader would not expect: that the run has no model, or has charged nothing.
+std::string opening_text(const privacy::Statement& model, const federation::RunRecord& record,
+                         const std::vector<HospitalBudget>& budgets) {
+  std::vector<std::string> sentences;
+  if (model.progress != privacy::RunProgress::finished)
+    sentences.emplace_back(progress_sentence(model.progress));
+  const auto is_charged = [&record](const auto& one) { return own_charges(record, one).any(); };
+  if (!budgets.empty() && std::ranges::none_of(budgets, is_charged))
+    sentences.emplace_back("This run has charged nothing on this machine.");
+  if (budgets.empty() && model.progress == privacy::RunProgress::untrained) {
+    sentences.emplace_back(
+        "No round was held. Only a hospital's own statement shows whether it had already paid for "
+        "the first.");
+  }
+  return sentences.empty() ? "" : wrap_text(fmt::format("{}", fmt::join(sentences, " "))) + '\n';
+}
+
 std::string summary_text(const privacy::Statement& model, const federation::RunRecord& record,
                          const std::vector<HospitalBudget>& budgets) {
-  // One sentence stands for each kind. The details say to whom it applies.
-  std::map<std::string, std::string> reservations;
-  for (const HospitalBudget& budget : budgets) {
-    if (!budget.last) continue;
-    for (const privacy::Clause& one : account_reservations(record, budget))
-      reservations.emplace(one.code, one.sentence());
-  }
-  for (const privacy::Clause& one : model.reservations)
-    reservations.emplace(one.code, one.sentence());
-  const bool is_private = model.status != privacy::StatementStatus::not_private;
-  const bool has_only_public_data =
-      model.status == privacy::StatementStatus::confirmed && !model.epsilon;
-  privacy::Passage meaning = privacy::lay_passage(model, std::nullopt, model.unit);
-  if (has_only_public_data) meaning.paragraphs = {headline(model)};
-  auto passages = privacy::lay_summary(is_private, !reservations.empty(), std::move(meaning));
-  if (is_private) {
-    for (const auto& [code, sentence] : reservations)
-      passages.front().items.push_back(without_controls(sentence));
-  }
-  std::string text;
+  std::vector<privacy::Passage> passages = lay_summary(model);
+  if (model.epsilon)
+    passages.back().items.append_range(account_checks(model, record, budgets));
+  std::string text = opening_text(model, record, budgets);
   for (const privacy::Passage& passage : passages) {
     text += passage.heading + '\n';
     for (const std::string& paragraph : passage.paragraphs) {
@@ -213,17 +270,14 @@ std::string summary_text(const privacy::Statement& model, const federation::RunR
 
 std::string statement_text(const privacy::Statement& model, const federation::RunRecord& record,
                            const std::vector<HospitalBudget>& budgets) {
-  std::string text =
-      fmt::format("Privacy statement: run {}, {}\n\n{}Details\n{}\n", record.run, version_line(),
-                  summary_text(model, record, budgets), without_controls(headline(model)));
+  std::string text = fmt::format("Privacy statement: run {}, {}\n\n{}", record.run, version_line(),
+                                 summary_text(model, record, budgets));
+  if (model.progress == privacy::RunProgress::untrained)
+    return text + hospitals_text(record, budgets);
+  text += fmt::format("Details\n{}\n", without_controls(headline(model)));
   if (!model.unit.empty() && model.status != privacy::StatementStatus::not_private)
     text += privacy::claim_sentence(model.unit) + '\n';
-  text += clause_lines("reservations", model.reservations) + '\n';
-  if (!budgets.empty())
-    text +=
-        "All runs on a hospital's ledger count below, not only this one, unless they used other "
-        "cohorts.\n\n";
-  for (const HospitalBudget& budget : budgets) text += of_hospital(record, budget) + '\n';
+  text += clause_lines("reservations", model.reservations) + '\n' + hospitals_text(record, budgets);
   text += clause_lines("assumed for this model", model.further_assumptions);
   return text + clause_lines("covered", privacy::covered()) +
          clause_lines("not covered", privacy::not_covered()) +
@@ -238,6 +292,9 @@ ordered_json statement_json(const privacy::Statement& model, const federation::R
     ordered_json one{{"name", budget.name},     {"epsilon", report.spent.epsilon},
                      {"delta", report.delta},   {"delta_total", report.delta_total},
                      {"budget", report.budget}, {"unit", to_string(report.unit)}};
+    const OwnCharges own = own_charges(record, budget);
+    one["has_trained"] = own.has_trained;
+    one["has_scored"] = own.has_scored;
     one["cohort"] = report.cohort;
     one["other_cohorts"] = report.other_cohorts;
     one["budget_delta"] = report.limit_delta.value_or(report.delta);
@@ -278,7 +335,7 @@ ordered_json statement_json(const privacy::Statement& model, const federation::R
   std::vector<std::string> scope = clause_texts(privacy::covered());
   for (const auto& one : privacy::not_covered()) scope.push_back("not covered: " + one.text);
   return {
-      {"run", record.run},          {"model", federation::statement_json(model)},
+      {"run", record.run}, {"progress", progress_sentence(model.progress)}, {"model", federation::statement_json(model)},
       {"software", version_line()}, {"hospitals", std::move(hospitals)},
       {"covered", scope},           {"assumed", clause_texts(stated_assumptions(model, budgets))}};
 }

@@ -28,8 +28,8 @@ Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
   const std::string ending = flags.is_shareable ? "-shareable.html" : ".html";
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
   const auto history = federation::history_of_run(record, folder);
-  const bool may_leave = flags.is_shareable && history && !history->lacks_noise();
-  const Readers readers = may_leave ? Readers::usual : Readers::owner;
+  const bool is_private = flags.is_shareable && history && !history->lacks_noise();
+  const Readers readers = is_private ? Readers::usual : Readers::owner;
   const std::filesystem::path file =
       flags.out.empty() ? folder / ("report" + ending) : std::filesystem::path{flags.out};
   const Status written = withdrawals.write_quotations(file, as_bytes(page), readers);

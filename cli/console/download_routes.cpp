@@ -19,8 +19,6 @@
 namespace hippocrypt::cli {
 namespace {
 
-constexpr std::size_t most_page_bytes = std::size_t{16} << 20;
-
 Result<std::string> shareable_report_in(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const auto run, Run::open(folder));
   return run.report({true, version_line()});
@@ -108,9 +106,8 @@ void add_download_routes(net::HttpRouter& router, Workplace& workplace) {
                                      is_at_this_machine(call.exchange, workplace.paths()));
     });
   });
-  add_page("/api/runs/*/result", [](const auto&, const auto& folder) {
-    return read_text_file(folder / "adapter/result.html", most_page_bytes);
-  });
+  add_page("/api/runs/*/result",
+           [](const auto&, const auto& folder) { return shareable_report_in(folder); });
   add_page("/api/runs/*/statement/*",
            [](const auto& call, const auto& folder) -> Result<std::string> {
              HIPPOCRYPT_TRY(const Json statement,

@@ -110,39 +110,62 @@ std::string statement_appendix(const Json& account, const Json& model) {
                           passages_html({privacy::technical_assumptions()}, 3));
 }
 
+constexpr const char* signature_line =
+    "<p class=\"signature\"><span>Name and role</span><span>Place and "
+    "date</span><span>Signature</span></p>\n";
+
+/// Returns the model's own answer, which the account never changes.
+privacy::Passage release_in(const Json& model) {
+  return {privacy::release_question, {text_in(model, "may_leave_text")}};
+}
+
+/// Shows no figure of the account, since none of it is this run's.
+std::string uncharged_statement(const Json& model) {
+  std::string body = passages_html({release_in(model)});
+  if (loss_in(model).epsilon) body += html_paragraph(text_in(model, "headline"));
+  return body + reservation_notices(Json::object(), model) + signature_line;
+}
+
+std::string charged_statement(const Json& account, const Json& model) {
+  const privacy::StatedAccount stated = stated_account(account);
+  std::string body = html_paragraph(
+      fmt::format("This statement counts all training on {} up to {}.",
+                  stated.cohort.empty() ? "the same record" : "its cohort " + stated.cohort,
+                  text_in(account, "last_charge")));
+  const bool is_private =
+      text_in(model, "status") != to_string(privacy::StatementStatus::not_private);
+  body += passages_html({release_in(model),
+                         lay_passage(loss_in(model), stated, text_in(account, "unit")),
+                         privacy::checks_passage(is_private)});
+  if (!loss_in(model).epsilon) body += html_paragraph(text_in(model, "headline"));
+  body += reservation_notices(account, model);
+  if (loss_in(model).epsilon || loss_in(account).epsilon)
+    body += passages_html(
+        privacy::scope_passages(false, loss_in(model).collusion || loss_in(account).collusion));
+  body += html_paragraph("The appendix and its further assumptions are a part of this statement.");
+  return body + signature_line + "<div class=\"appendix\">" + statement_appendix(account, model) +
+         "</div>";
+}
+
 }  // namespace
 
 Result<std::string> statement_page(const Json& statement, const std::string& hospital) {
   for (const Json& account : field_in(statement, "hospitals")) {
-    if (text_in(account, "name") != hospital || !account.contains("ledger_head")) continue;
-    const privacy::StatedAccount stated = stated_account(account);
-    std::string body = "<article class=\"statement\">\n<h1>Privacy statement</h1>\n";
-    body += html_paragraph(fmt::format(
-        "The hospital {} has used its clinical notes to train or evaluate a language model, in the "
-        "run {}. This statement counts all training on {} up to {}.",
-        hospital, text_in(statement, "run"),
-        stated.cohort.empty() ? "the same record" : "its cohort " + stated.cohort,
-        text_in(account, "last_charge")));
+    if (text_in(account, "name") != hospital) continue;
+    const bool has_trained = is_set(account, "has_trained");
+    const bool has_scored = is_set(account, "has_scored");
     const Json model = field_in(statement, "model");
-    const std::string reservations = reservation_notices(account, model);
-    body += passages_html(privacy::lay_summary(
-        text_in(model, "status") != to_string(privacy::StatementStatus::not_private),
-        !reservations.empty(), lay_passage(loss_in(model), stated, text_in(account, "unit"))));
-    if (!loss_in(model).epsilon) body += html_paragraph(text_in(model, "headline"));
-    body += reservations;
-    if (loss_in(model).epsilon || loss_in(account).epsilon)
-      body += passages_html(
-          privacy::scope_passages(false, loss_in(model).collusion || loss_in(account).collusion));
-    body +=
-        html_paragraph("The appendix and its further assumptions are a part of this statement.");
-    body +=
-        "<p class=\"signature\"><span>Name and role</span><span>Place and "
-        "date</span><span>Signature</span></p>\n";
-    body += "<div class=\"appendix\">" + statement_appendix(account, model) + "</div></article>\n";
-    return html_page("Privacy statement of " + hospital, body, text_in(statement, "software"));
+    std::string body = "<article class=\"statement\">\n<h1>Privacy statement of the run " +
+                       markup_text(text_in(statement, "run")) + "</h1>\n";
+    body += html_paragraph(privacy::charge_sentence(hospital, has_trained, has_scored) + ' ' +
+                           text_in(statement, "progress"));
+    body += has_trained || has_scored ? charged_statement(account, model)
+                                      : uncharged_statement(model);
+    return html_page("Privacy statement of " + hospital, body + "</article>\n",
+                     text_in(statement, "software"));
   }
-  return Error{Errc::not_found, "no ledger of this run has a charge of '" + hospital +
-                                    "', so there is nothing to state"};
+  return Error{Errc::not_found, "this run has no ledger of '" + hospital +
+                                    "' on this machine, so there is nothing to state"};
 }
 
 }  // namespace hippocrypt::cli

@@ -7,7 +7,7 @@
 namespace hippocrypt::cli {
 
 /// Returns one hospital's part of `budget --statement --json` as HTML: a page in plain words, and
-/// a technical appendix. Errors: not_found (the hospital has spent nothing on this machine).
+/// a technical appendix. Errors: not_found (the hospital's ledger is not on this machine).
 Result<std::string> statement_page(const Json& statement, const std::string& hospital);
 
 }  // namespace hippocrypt::cli

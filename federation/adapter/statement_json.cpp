@@ -5,7 +5,7 @@
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "privacy/accounting/cohort_limit.hpp"
-#include "privacy/statement/wording.hpp"
+#include "privacy/statement/release.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -127,6 +127,8 @@ nlohmann::ordered_json headline_json(const privacy::Statement& statement) {
   write_collusion(value, statement.collusion);
   write("delta", statement.delta);
   write("unit", statement.unit);
+  write("may_leave", to_string(release_of(statement)));
+  write("may_leave_text", release_answer(release_of(statement)));
   return value;
 }
 

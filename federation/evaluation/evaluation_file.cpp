@@ -80,6 +80,11 @@ EvaluationJson estimate_json(const task::Estimate& estimate) {
   return {{"value", estimate.value}, {"low", estimate.low}, {"high", estimate.high}};
 }
 
+/// Returns null for a score that is withheld.
+EvaluationJson score_json(const PublishedScore& score) {
+  return score.estimate ? estimate_json(*score.estimate) : EvaluationJson{};
+}
+
 /// Describes each field's counts, and gives its scores for the final adapter.
 EvaluationJson fields_json(const EvaluationResult& result) {
   EvaluationJson fields;
@@ -90,10 +95,9 @@ EvaluationJson fields_json(const EvaluationResult& result) {
                       {"multi_label", field.multi_label}});
   }
   if (result.after() == nullptr) return fields;
-  for (std::size_t i = 0; const auto& counts : counts_by_field(result.counts_of(*result.after()))) {
+  for (std::size_t i = 0; const PublishedField& field : result.fields_of(*result.after())) {
     EvaluationJson& measures = fields[i++]["measures"];
-    for (const task::Estimate& one : {field_score(counts), estimates_of(counts).front()})
-      measures[one.name] = estimate_json(one);
+    for (const PublishedScore& one : {field.own, field.part}) measures[one.name] = score_json(one);
   }
   return fields;
 }
@@ -191,7 +195,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
   const bool is_count = result.settings.counts_patients();
   const auto measure = [&](const EvaluatedRound* evaluated) {
     return is_count || evaluated == nullptr ? EvaluationJson{}
-                                            : estimate_json(result.measure_of(*evaluated));
+                                            : score_json(result.scores_of(*evaluated).front());
   };
   EvaluationJson document{
       {"version", format_of_result(result).version},
@@ -206,8 +210,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
        is_count ? "patients" : count_kind_names.at(static_cast<std::size_t>(result.layout.kind))}};
   evaluation_setting_fields(JsonFieldWriter{document}, result);
   if (result.starts_untrained && !result.settings.only) document["starts_untrained"] = true;
-  if (!is_count && result.after() != nullptr &&
-      result.is_hidden(result.measure_of(*result.after())))
+  if (!is_count && result.after() != nullptr && document.at("after").is_null())
     document["is_hidden"] = true;
   if (!result.layout.fields.empty()) document["fields"] = fields_json(result);
   if (is_count) document["count"] = patient_count_json(result);
@@ -215,8 +218,8 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
   for (const EvaluatedRound& evaluated : result.history.rounds) {
     EvaluationJson measures;
     if (!is_count) {
-      for (const task::Estimate& estimate : estimates_of(result.counts_of(evaluated)))
-        measures[estimate.name] = estimate_json(estimate);
+      for (const PublishedScore& score : result.scores_of(evaluated))
+        measures[score.name] = score_json(score);
     }
     rounds.push_back({{"round", evaluated.round},
                       {"hospitals", evaluated.hospitals},

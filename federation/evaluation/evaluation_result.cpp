@@ -16,13 +16,25 @@ std::string scoring_hospitals(const EvaluatedRound& evaluated) {
   return fmt::format("{} hospital{}", evaluated.scored_by, evaluated.scored_by == 1 ? "" : "s");
 }
 
+PublishedScore published(const EvaluationResult& result, const task::Estimate& score) {
+  const double scale = result.layout.kind == task::CountKind::loss ? result.settings.clip : 1;
+  if (score.high - score.low > scale / 2) return {score.name, std::nullopt};
+  return {score.name, score};
+}
+
+std::vector<PublishedScore> all_published(const EvaluationResult& result,
+                                          const std::vector<task::Estimate>& estimates) {
+  std::vector<PublishedScore> scores;
+  scores.reserve(estimates.size());
+  for (const task::Estimate& one : estimates) scores.push_back(published(result, one));
+  return scores;
+}
+
 /// Returns nothing if the evaluation has no content score, or if the noise hides it.
 std::optional<task::Estimate> content_score(const EvaluationResult& result,
                                             const EvaluatedRound* evaluated) {
   if (!result.layout.has_content || evaluated == nullptr) return std::nullopt;
-  task::Estimate score = estimates_of(result.counts_of(*evaluated)).back();
-  if (result.is_hidden(score)) return std::nullopt;
-  return score;
+  return result.scores_of(*evaluated).back().estimate;
 }
 
 struct ContentChange {
@@ -34,9 +46,10 @@ struct ContentChange {
 std::string content_sentence(const EvaluationResult& result, const ContentChange& content) {
   const auto& [before, after] = content;
   if (!after) return {};
+  const task::CountKind kind = result.layout.kind;
   return fmt::format(" The {} {} {}.", after->name,
-                     before ? "went from " + result.score_text(*before) + " to" : "is",
-                     result.score_text(*after));
+                     before ? "went from " + estimate_text(kind, *before) + " to" : "is",
+                     estimate_text(kind, *after));
 }
 
 std::string comparison_sentence(const EvaluationResult& result, const EvaluatedRound& first,
@@ -59,6 +72,40 @@ std::string comparison_sentence(const EvaluationResult& result, const EvaluatedR
                      estimate_text(kind, before), estimate_text(kind, after),
                      are_alike ? " at " + scoring_hospitals(last)
                                : ", but not all hospitals took part in both evaluations");
+}
+
+std::string measure_sentence(const EvaluationResult& result, const EvaluatedRound& last,
+                             const ContentChange& content) {
+  const PublishedScore after = result.scores_of(last).front();
+  if (!after.estimate) {
+    return "The noise hides the joint score, because too few patients were scored; each hospital's "
+           "`eval` gives its own.";
+  }
+  const EvaluatedRound* first = result.before();
+  if (first != nullptr && !result.starts_untrained && result.scores_of(*first).front().estimate)
+    return comparison_sentence(result, *first, last, content);
+  return fmt::format("The adapter's {} is {} at {}.", after.name, result.score_text(after),
+                     scoring_hospitals(last));
+}
+
+std::string field_sentences(const EvaluationResult& result, const EvaluatedRound& last) {
+  constexpr std::size_t most_named = 12;
+  const std::vector<PublishedField> fields = result.fields_of(last);
+  std::string text;
+  std::vector<std::string> hidden;
+  for (const auto& [name, own, part] : fields) {
+    if (own.estimate) {
+      text += fmt::format(" The {} for {} is {}.", own.name, name, result.score_text(own));
+    } else {
+      hidden.push_back(name);
+    }
+  }
+  if (fields.size() > most_named) {
+    return fmt::format(" The model card gives the scores of {} of the {} fields.",
+                       fields.size() - hidden.size(), fields.size());
+  }
+  if (!hidden.empty()) text += fmt::format(" No score is given for {}.", word_list(hidden, "or"));
+  return text;
 }
 
 }  // namespace
@@ -94,18 +141,34 @@ std::string EvaluationResult::time_of(const EvaluatedRound& evaluated) const {
   return evaluated.round == 0 ? "before training" : fmt::format("after round {}", evaluated.round);
 }
 
-bool EvaluationResult::is_hidden(const task::Estimate& score) const {
-  return score.high - score.low > (layout.kind == task::CountKind::loss ? settings.clip : 1) / 2;
+std::vector<PublishedScore> EvaluationResult::scores_of(const EvaluatedRound& evaluated) const {
+  return all_published(*this, estimates_of(counts_of(evaluated)));
 }
 
-std::string EvaluationResult::score_text(const task::Estimate& score) const {
-  return is_hidden(score) ? "hidden by noise" : estimate_text(layout.kind, score);
+std::vector<PublishedScore> EvaluationResult::label_scores_of(
+    const EvaluatedRound& evaluated) const {
+  return all_published(*this, label_estimates(counts_of(evaluated)));
+}
+
+std::vector<PublishedField> EvaluationResult::fields_of(const EvaluatedRound& evaluated) const {
+  std::vector<PublishedField> fields;
+  for (const task::NoisyCounts& counts : counts_by_field(counts_of(evaluated))) {
+    PublishedField field{counts.layout.name, published(*this, field_score(counts)),
+                         published(*this, estimates_of(counts).front())};
+    if (!field.own.estimate) field.part.estimate.reset();
+    fields.push_back(std::move(field));
+  }
+  return fields;
+}
+
+std::string EvaluationResult::score_text(const PublishedScore& score) const {
+  return score.estimate ? estimate_text(layout.kind, *score.estimate) : "hidden by noise";
 }
 
 std::string EvaluationResult::line_of(const EvaluatedRound& evaluated) const {
   if (settings.counts_patients()) return unit + "s were counted at " + scoring_hospitals(evaluated);
   return fmt::format("{} {}: {} at {}", measure_name(layout.kind), time_of(evaluated),
-                     score_text(measure_of(evaluated)), scoring_hospitals(evaluated));
+                     score_text(scores_of(evaluated).front()), scoring_hospitals(evaluated));
 }
 
 std::string EvaluationResult::verdict() const {
@@ -113,27 +176,8 @@ std::string EvaluationResult::verdict() const {
   const EvaluatedRound *first = before(), *last = after();
   if (last == nullptr) return "The final adapter has no score; the hospitals' logs say why.";
   const ContentChange content{content_score(*this, first), content_score(*this, last)};
-  std::string text =
-      "The noise hides the joint score, because too few patients were scored; each hospital's "
-      "`eval` gives its own.";
-  if (!is_hidden(measure_of(*last))) {
-    text =
-        first != nullptr && !starts_untrained
-            ? comparison_sentence(*this, *first, *last, content)
-            : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
-                          estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
-  }
-  text += content_sentence(*this, content);
-  std::vector<std::string> hidden;
-  for (const task::NoisyCounts& field : counts_by_field(counts_of(*last))) {
-    const task::Estimate own = field_score(field);
-    if (is_hidden(own)) {
-      hidden.push_back(field.layout.name);
-    } else {
-      text += fmt::format(" The {} for {} is {}.", own.name, field.layout.name, score_text(own));
-    }
-  }
-  if (!hidden.empty()) text += fmt::format(" No score is given for {}.", word_list(hidden, "or"));
+  std::string text = measure_sentence(*this, *last, content) + content_sentence(*this, content) +
+                     field_sentences(*this, *last);
   if (has_stopped_early()) {
     text += fmt::format(" The run stopped early, after {} of {} rounds.", history.rounds_trained,
                         rounds_planned);

@@ -29,6 +29,19 @@ struct EvaluationHistory {
   std::uint32_t kept_round = 0;  ///< whose adapter is the run's result
 };
 
+/// Holds a score as it is published. One whose interval covers more than half of the scale is
+/// withheld, and has no estimate.
+struct PublishedScore {
+  std::string name;
+  std::optional<task::Estimate> estimate;
+};
+
+struct PublishedField {
+  std::string name;
+  PublishedScore own;   ///< its accuracy or micro F1
+  PublishedScore part;  ///< its part of the mean F1, which is withheld whenever `own` is
+};
+
 struct EvaluationResult {
   EvaluationConfig settings;
   task::CountLayout layout;
@@ -46,12 +59,16 @@ struct EvaluationResult {
   std::size_t size() const {
     return settings.counts_patients() ? settings.counting.size() : layout.size();
   }
-  /// These two are not for a count of patients. The result points into `evaluated`.
+  /// These two are not for a count of patients, and not for output. The result points into
+  /// `evaluated`.
   task::NoisyCounts counts_of(const EvaluatedRound& evaluated) const;
   task::Estimate measure_of(const EvaluatedRound& evaluated) const;
-  /// Returns whether its interval covers more than half of the scale.
-  bool is_hidden(const task::Estimate& score) const;
-  std::string score_text(const task::Estimate& score) const;
+  /// Every output takes its scores from these three. The first begins with the task's measure.
+  std::vector<PublishedScore> scores_of(const EvaluatedRound& evaluated) const;
+  std::vector<PublishedScore> label_scores_of(const EvaluatedRound& evaluated) const;
+  std::vector<PublishedField> fields_of(const EvaluatedRound& evaluated) const;
+  /// Returns a text such as "60.2 % (58.1 to 62.4)", or "hidden by noise".
+  std::string score_text(const PublishedScore& score) const;
   /// Returns null if no hospital has scored that round's adapter.
   const EvaluatedRound* find(std::uint32_t round) const;
   const EvaluatedRound* before() const { return settings.only ? nullptr : find(0); }

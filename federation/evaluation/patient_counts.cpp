@@ -66,6 +66,10 @@ std::string outlook_sentence(const PlannedTraining& training, const task::Estima
       is_close ? ", although the count is too noisy to be sure" : "");
 }
 
+bool has_overflowed(const EvaluationConfig& settings, const EvaluatedRound& sum) {
+  return sum.counts[0] < -10 * count_margin(settings, sum.scored_by) - 1;
+}
+
 }  // namespace
 
 double entries_within_clip(const EvaluationConfig& settings) {
@@ -79,7 +83,7 @@ double count_margin(const EvaluationConfig& settings, std::uint32_t hospitals) {
 
 std::vector<task::Estimate> patient_estimates(const EvaluationResult& result) {
   const EvaluatedRound* sum = result.after();
-  if (sum == nullptr) return {};
+  if (sum == nullptr || has_overflowed(result.settings, *sum)) return {};
   std::vector<std::string> names{"in all"};
   if (result.settings.counts_annotations()) names.emplace_back("usable for training");
   const auto& entries = result.settings.counting.entries;
@@ -109,7 +113,7 @@ std::string count_verdict(const EvaluationResult& result) {
   if (sum == nullptr) return "Nothing was counted; the hospitals' logs say why.";
   const PatientCountConfig& counting = result.settings.counting;
   const auto counts = patient_estimates(result);
-  if (sum->counts[0] < -10 * count_margin(result.settings, sum->scored_by) - 1)
+  if (has_overflowed(result.settings, *sum))
     return "These counts are void, because their sum has overflowed; raise evaluation.clip.";
   const bool is_complete = sum->scored_by >= result.hospitals_planned;
   std::string text =

@@ -58,6 +58,9 @@ struct StatedRun {
   bool lacks_noise() const;
 };
 
+/// Says how far the latest run of a history has come.
+enum class RunProgress : std::uint8_t { finished, unfinished, untrained };
+
 /// The default value describes weights that no run has touched.
 struct ModelHistory {
   std::vector<StatedRun> runs;  ///< the oldest first
@@ -69,6 +72,8 @@ struct ModelHistory {
   std::vector<StatedRun> evaluations = {};
   /// Names the models without a statement whose outputs were used.
   std::vector<std::string> unknown_models = {};
+  /// No file holds it, because only a finished run leaves a model with a statement.
+  RunProgress progress = RunProgress::finished;
 
   bool operator==(const ModelHistory&) const = default;
   bool empty() const { return *this == ModelHistory{}; }

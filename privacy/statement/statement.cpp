@@ -202,6 +202,7 @@ Clauses reservations_of(const ModelHistory& history) {
 
 StatementStatus status_of(const ModelHistory& history) {
   if (history.lacks_noise()) return StatementStatus::not_private;
+  if (history.progress == RunProgress::untrained) return StatementStatus::unconfirmed;
   return reservations_of(history).empty() ? StatementStatus::confirmed
                                           : StatementStatus::unconfirmed;
 }
@@ -216,6 +217,13 @@ Clauses named_assumptions(const ModelHistory& history) {
 Statement state_model(const ModelHistory& history, const std::optional<PrivacyLoss>& composed) {
   const StatedRuns runs = history.charged();
   const std::string unit = common_unit(runs);
+  if (history.progress == RunProgress::untrained) {
+    Statement nothing;
+    nothing.status = status_of(history);
+    nothing.unit = unit;
+    nothing.progress = history.progress;
+    return nothing;
+  }
   const bool is_bounded = !unit.empty() && !history.has_unknown_origin && !history.lacks_noise() &&
                           std::ranges::all_of(runs, is_bounded_everywhere);
   PrivacyLoss loss;
@@ -225,6 +233,8 @@ Statement state_model(const ModelHistory& history, const std::optional<PrivacyLo
     if (run.lacks_noise()) statement.runs_without_noise.push_back(run.run);
   }
   statement.unit = unit;
+  statement.progress = history.progress;
+  statement.has_practice_runs = std::ranges::contains(runs, "run", &StatedRun::ledger);
   statement.has_earlier_runs = runs.size() > 1;
   statement.has_shared_noise = history.has_shared_noise();
   statement.reservations = reservations_of(history);

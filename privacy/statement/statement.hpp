@@ -32,6 +32,8 @@ struct Statement : PrivacyLoss {
   bool has_earlier_runs = false;                     ///< The figure composes more than one run.
   Clauses further_assumptions = {};                  ///< of named_assumptions, and of cohorts
   std::vector<std::string> runs_without_noise = {};  ///< They make it not private.
+  bool has_practice_runs = false;                    ///< They have charged no account.
+  RunProgress progress = RunProgress::finished;      ///< An untrained run has no epsilon.
 };
 
 /// Is the only function that decides whether a model is private, and at which epsilon. `composed`

@@ -59,8 +59,8 @@ std::vector<std::vector<std::string>> figures_behind(const ModelHistory& history
 std::string account_sentences(const StatedAccount& account) {
   const PrivacyLoss& spent = account.spent;
   const std::string text = fmt::format(
-      "All training on {} has spent epsilon {}, and its budget is {}. Deleting a model gives none "
-      "of it back.",
+      "At this run's last charge, all training on {} had spent epsilon {}, and its budget was {}. "
+      "Deleting a model gives none of it back.",
       account.cohort.empty() ? "the hospital's record" : "the hospital's cohort " + account.cohort,
       epsilon_text(spent.epsilon.value_or(HUGE_VAL)) + collusion_suffix(spent.collusion),
       account.limit);
@@ -73,7 +73,15 @@ std::string account_sentences(const StatedAccount& account) {
 
 }  // namespace
 
+const char* progress_sentence(RunProgress progress) {
+  if (progress == RunProgress::finished) return "This run has finished.";
+  if (progress == RunProgress::untrained) return "This run has trained nothing, so it has no model.";
+  return "This run has not finished, so it has no model yet. What is said of the model holds for "
+         "the one that it would make.";
+}
+
 std::string headline(const Statement& statement) {
+  if (statement.progress == RunProgress::untrained) return progress_sentence(statement.progress);
   if (statement.status == StatementStatus::not_private) {
     return fmt::format(
         "The model is not private, because its patients were trained on without noise (run {}). It "
@@ -95,6 +103,7 @@ std::string headline(const Statement& statement) {
 }
 
 std::string short_headline(const Statement& statement) {
+  if (statement.progress == RunProgress::untrained) return "no model";
   if (statement.status == StatementStatus::not_private) return "not private";
   const bool is_confirmed = statement.status == StatementStatus::confirmed;
   if (!statement.epsilon) return is_confirmed ? "public data" : "no bound";
@@ -144,6 +153,7 @@ std::string withdrawal_sentences(double epsilon, double delta,
 Passage model_passage(const Statement& statement, const ModelHistory& history) {
   Passage passage = clause_list("Privacy", statement.reservations, true, true);
   passage.paragraphs = {headline(statement)};
+  if (statement.progress == RunProgress::untrained) return passage;
   if (statement.epsilon) passage.paragraphs.push_back(claim_sentence(statement.unit));
   if (!history.public_runs.empty()) {
     passage.paragraphs.push_back(
@@ -194,26 +204,6 @@ std::vector<Passage> scope_summaries(bool has_shared_noise) {
 
 Passage technical_assumptions() {
   return clause_list("Further assumptions", assumptions(), false, true);
-}
-
-std::string sharing_sentence(const Statement& statement) {
-  if (statement.status == StatementStatus::not_private) {
-    return "The model descends from training without noise, so it and its scores are as "
-           "confidential as the notes themselves.";
-  }
-  return std::string{statement.status == StatementStatus::confirmed
-                         ? "This page may leave the hospital: it holds only settings and figures "
-                           "with noise. "
-                         : "Read the reservations below before this page leaves the hospital. "} +
-         "Check first that no label, kind of fact or template identifies a patient.";
-}
-
-std::string sharing_line(StatementStatus status, std::string_view page) {
-  const char* words = "This may be shared";
-  if (status == StatementStatus::unconfirmed) words = "Read its reservations before you share this";
-  if (status == StatementStatus::not_private)
-    words = "This is NOT private, and is as confidential as the notes";
-  return fmt::format("{}: {}\n", words, page);
 }
 
 Passage lay_passage(const PrivacyLoss& model, const std::optional<StatedAccount>& account,
@@ -309,9 +299,10 @@ std::string composition_remark(std::optional<double> sequential) {
   if (!sequential)
     return ", which is composed with training, as the ledger cannot prove that their patients "
            "differ";
-  return " on patients who were never trained on, so the larger epsilon counts; if a patient's ID "
-         "changed between runs on the same cohort, the bound is " +
-         epsilon_text(*sequential);
+  return fmt::format(
+      "{}; a patient who was held out in one run, and trained on under another ID in another, "
+      "would have epsilon {}",
+      parallel_remark, epsilon_text(*sequential));
 }
 
 std::string all_cohorts_remark(double epsilon, double delta) {

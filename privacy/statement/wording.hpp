@@ -15,6 +15,8 @@ struct Passage {
   std::string code = {};                             ///< is shown verbatim
 };
 
+/// Says whether a run has trained anything, and whether it has a model.
+const char* progress_sentence(RunProgress progress);
 /// Returns the figure of a model, or says that it has none.
 std::string headline(const Statement& statement);
 /// Returns the same for a cell of a table, such as "ε 8.00 per patient" or "not private".
@@ -35,10 +37,6 @@ std::vector<Passage> scope_passages(bool with_technical = true, bool has_shared_
 /// Says the same briefly, for somebody who has the whole passages at hand.
 std::vector<Passage> scope_summaries(bool has_shared_noise);
 Passage technical_assumptions();
-/// Says whether a page about the model may be shared.
-std::string sharing_sentence(const Statement& statement);
-/// Says the same in a line that ends with the page's path.
-std::string sharing_line(StatementStatus status, std::string_view page);
 
 /// Describes the part of a hospital's account that a statement is about.
 struct StatedAccount {
@@ -67,7 +65,12 @@ std::string neighbours_text(std::string_view unit, std::string_view relation);
 /// Returns what qualifies a ledger's figure, by the numbers of its steps.
 std::vector<std::string> step_caveats(std::uint64_t all, std::uint64_t without_noise,
                                       std::uint64_t seeded, std::uint64_t replace_one);
-/// Says how evaluations enter a ledger's figure. `sequential` is given if they compose in parallel.
+/// Says how evaluations enter the figure of a ledger that has a single run, if they compose in
+/// parallel.
+inline constexpr const char* parallel_remark =
+    " of held-out patients, who were never trained on, so it does not add to the epsilon of "
+    "training and the larger one counts";
+/// Says the same of any other ledger. `sequential` is given if they compose in parallel.
 std::string composition_remark(std::optional<double> sequential);
 
 /// Says what a patient has lost who is in all cohorts of an account, without a full stop.

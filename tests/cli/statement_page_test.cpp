@@ -11,7 +11,7 @@ namespace {
 TEST(StatementPage, ClaimsTheFigureOfTheModelAndNotThatOfTheLedger) {
   Json statement = Json::parse(R"({"model": {"epsilon": 2.00001, "delta": 0.001,
       "headline": "Its headline."},
-      "hospitals": [{"name": "ward", "ledger_head": "00", "epsilon": 1, "steps": []}]})");
+      "hospitals": [{"name": "ward", "has_trained": true, "epsilon": 1, "steps": []}]})");
   std::string page = statement_page(statement, "ward").value();
   for (const char* part : {"at most epsilon 2.0001", "Its headline.", "spent epsilon 1.0000",
                            "7.4 times", "two or more hospitals"})
@@ -20,6 +20,16 @@ TEST(StatementPage, ClaimsTheFigureOfTheModelAndNotThatOfTheLedger) {
   page = statement_page(statement, "ward").value();
   EXPECT_THAT(page, testing::HasSubstr("A &lt;b&gt;."));
   EXPECT_THAT(page, testing::Not(testing::HasSubstr("How patients are protected")));
+}
+
+TEST(StatementPage, ShowsNoFigureOfAnAccountThatTheRunHasNotCharged) {
+  const Json statement = Json::parse(R"({"model": {"may_leave_text": "Its answer."},
+      "hospitals": [{"name": "ward", "has_trained": false, "epsilon": 8.2978, "budget": 6}]})");
+  const std::string page = statement_page(statement, "ward").value();
+  for (const char* part : {"has charged nothing to the hospital ward", "Its answer.", "Signature"})
+    EXPECT_THAT(page, testing::HasSubstr(part));
+  for (const char* part : {"8.2978", "has used its clinical notes"})
+    EXPECT_THAT(page, testing::Not(testing::HasSubstr(part)));
 }
 
 TEST(StatementPage, ScriptsGetEveryEpsilonAsText) {

@@ -6,13 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "app/records/plot/line_chart.hpp"
+#include "app/records/plot/svg_chart.hpp"
 
 namespace hippocrypt::app {
-
-/// Lines with a legend. Equal series become one. Above eight, they are thin and alike, and their
-/// mean is drawn over them. Without a finite point: a sentence instead of a chart.
-std::string line_chart(const LineChart& chart);
 
 struct BarChart {
   std::string title;

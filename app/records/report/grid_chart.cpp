@@ -6,7 +6,7 @@
 
 #include "app/records/page/svg_text.hpp"
 #include "app/records/report/chart.hpp"
-#include "app/records/report/chart_frame.hpp"
+#include "app/records/plot/chart_frame.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -11,6 +11,7 @@
 #include "app/records/result/passage_formats.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/release.hpp"
 #include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
@@ -96,16 +97,20 @@ std::string benefit_answer(const ReportData& data) {
                      figure(verdict.after), html_paragraph(verdict.sentence + cause));
 }
 
-std::string next_answer(const federation::RunRecord& record) {
-  if (record.adapter.empty()) return html_paragraph("There is no final adapter.");
-  return "<p>Adapter: <code>" + markup_text(record.adapter) +
-         "</code></p>\n<p>Use, evaluate or download it with <code>hippocrypt console</code>.</p>\n";
+std::string next_answer(const ReportData& data) {
+  if (data.record.adapter.empty()) return html_paragraph("There is no final adapter.");
+  std::string answer =
+      "<p>Adapter: <code>" + markup_text(data.record.adapter) +
+      "</code></p>\n<p>Use, evaluate or download it with <code>hippocrypt console</code>.</p>\n";
+  if (!data.statement) return answer;
+  return answer + html_paragraph(fmt::format("{} {}", privacy::release_question,
+                                             release_answer(release_of(*data.statement))));
 }
 
 std::string answer_cards(const ReportData& data) {
   return "<div class=\"answers\">\n" + answer_card("Did it help?", benefit_answer(data)) +
          answer_card("What did it cost?", cost_answer(data)) +
-         answer_card("What next?", next_answer(data.record)) + "</div>\n";
+         answer_card("What next?", next_answer(data)) + "</div>\n";
 }
 
 std::string failures(const ReportData& data) {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "app/records/report/html_report.hpp"
-#include "app/records/report/shareable_report.hpp"
 #include "app/records/result/result_files.hpp"
+#include "app/records/result/result_page.hpp"
 #include "app/records/runs/run_budgets.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "base/file.hpp"
@@ -80,7 +80,10 @@ Result<std::string> shareable_report_of(const std::filesystem::path& folder,
   if (!has_no_ledgers(record) && !is_there(folder / "adapter" / federation::adapter_statement_file))
     HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));  // refuses an older copy of a ledger
   HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));
-  return shareable_report(record.run, history, software);
+  SharedResult unscored{record.run, {}, history, state_model(history), std::nullopt};
+  unscored.rounds = federation::rounds_held(record, folder);
+  unscored.steps_per_round = record.steps_per_round;
+  return result_page(unscored, software);
 }
 
 }  // namespace hippocrypt::app

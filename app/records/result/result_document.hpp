@@ -13,7 +13,7 @@
 
 namespace hippocrypt::app {
 
-/// Holds only what an adapter's folder does, and the run's name and release.
+/// Holds only what an adapter's folder does, and the run's name, release and number of rounds.
 struct SharedResult {
   std::string run;
   federation::AdapterRecord record;
@@ -27,8 +27,20 @@ struct SharedResult {
   bool adds_quotes = false;    ///< The adapter has an active sentence selector.
   bool has_output = false;     ///< It has an output adapter.
   std::optional<task::ExportedPrompt> prompt = {};
+  std::uint32_t rounds = 0;  ///< that the run has held
+  std::uint32_t steps_per_round = 0;
 };
 
-std::vector<Passage> result_sections(const SharedResult& result);
+/// Gives the result in a few sentences, or says why there is none.
+std::string result_sentences(const SharedResult& result);
+/// Names the task, the base model and the hospitals. It is short, however many labels and hospitals
+/// there are.
+Passage model_section(const SharedResult& result);
+/// Returns the tables of the evaluation, and the text that the model holds.
+std::vector<Passage> detail_sections(const SharedResult& result);
+/// Returns the instructions for other software.
+std::vector<Passage> usage_sections(const SharedResult& result);
+/// Returns the runs with their hospitals, and the whole privacy statement.
+std::vector<Passage> privacy_sections(const SharedResult& result);
 
 }  // namespace hippocrypt::app

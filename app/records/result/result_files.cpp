@@ -3,9 +3,8 @@
 #include <fmt/format.h>
 
 #include "app/common/json_output.hpp"
-#include "app/records/page/html_page.hpp"
-#include "app/records/page/svg_text.hpp"
 #include "app/records/result/count_views.hpp"
+#include "app/records/result/result_page.hpp"
 #include "base/file.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
@@ -13,6 +12,7 @@
 #include "model/files/hub_cache.hpp"
 #include "model/files/output_adapter_file.hpp"
 #include "model/files/selector_file.hpp"
+#include "privacy/statement/lay_summary.hpp"
 #include "privacy/statement/spending.hpp"
 #include "task/config/head_traits.hpp"
 
@@ -38,13 +38,10 @@ Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder)
                       true,
                       !model::invocation_of_adapter(adapter).empty(),
                       model::has_active_selector(adapter),
-                      model::has_output_adapter(adapter)};
-}
-
-std::string opening_sentence(const SharedResult& result) {
-  return result.evaluation
-             ? result.evaluation->verdict()
-             : "This run had no evaluation with noise, so it has no score to publish.";
+                      model::has_output_adapter(adapter),
+                      std::nullopt,
+                      run.rounds,
+                      run.steps_per_round};
 }
 
 }  // namespace
@@ -54,17 +51,6 @@ Result<std::optional<SharedResult>> load_shared_result(const std::filesystem::pa
     return std::optional<SharedResult>{};
   HIPPOCRYPT_TRY(auto result, read_shared_result(run_folder));
   return std::optional{std::move(result)};
-}
-
-std::string result_page(const SharedResult& result) {
-  const std::string title = "Result of " + result.run;
-  std::string body =
-      fmt::format("<header>\n<h1>{}</h1>\n<p class=\"notice\"><strong>{}</strong></p>\n</header>\n",
-                  markup_text(title), markup_text(opening_sentence(result)));
-  if (result.evaluation && result.evaluation->settings.counts_patients())
-    body += count_chart(*result.evaluation);
-  body += passages_html(result_sections(result));
-  return html_page(title, body, sharing_sentence(result.statement));
 }
 
 std::string model_card(const SharedResult& result) {
@@ -77,10 +63,13 @@ std::string model_card(const SharedResult& result) {
     text += fmt::format("pipeline_tag: {}-classification\n",
                         head.kind == model::HeadShape::Kind::tags ? "token" : "text");
   }
-  text += fmt::format("tags: [lora, federated-learning, hippocrypt]\n---\n\n# {}\n\n{}\n\n{}\n",
-                      markdown_text(result.run), markdown_text(opening_sentence(result)),
-                      sharing_sentence(result.statement));
-  text += passages_markdown(result_sections(result));
+  text += fmt::format("tags: [lora, federated-learning, hippocrypt]\n---\n\n# {}\n\n{}\n",
+                      markdown_text(result.run), markdown_text(result_sentences(result)));
+  const bool is_private = result.statement.status != privacy::StatementStatus::not_private;
+  text += passages_markdown({release_passage(result.statement), privacy::checks_passage(is_private),
+                             model_section(result)});
+  text += passages_markdown(usage_sections(result)) + passages_markdown(detail_sections(result)) +
+          passages_markdown(privacy_sections(result));
   if (result.release.empty()) return text;
   return text + "\nThis was made with Hippocrypt " + markdown_text(result.release) + ".\n";
 }
@@ -111,10 +100,9 @@ Status write_result_files(const std::filesystem::path& run_folder,
 
 std::string result_sharing_line(const std::filesystem::path& run_folder) {
   const auto adapter = run_folder / "adapter";
-  const auto history = federation::read_statement(adapter);
-  return privacy::sharing_line(
-      history ? status_of(*history) : privacy::StatementStatus::unconfirmed,
-      (adapter / result_page_file).string());
+  const auto statement = federation::stored_statement(adapter);
+  return sharing_line(statement ? release_of(*statement) : privacy::Release::after_review,
+                      (adapter / result_page_file).string());
 }
 
 std::string result_lines(const federation::EvaluationResult& evaluation,

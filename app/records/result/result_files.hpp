@@ -14,7 +14,6 @@ namespace hippocrypt::app {
 /// read_statement and read_adapter_record.
 Result<std::optional<SharedResult>> load_shared_result(const std::filesystem::path& run_folder);
 
-std::string result_page(const SharedResult& result);
 /// Returns Markdown with the metadata that the Hugging Face Hub reads.
 std::string model_card(const SharedResult& result);
 

@@ -11,6 +11,7 @@
 #include "federation/client/data/other_readings.hpp"
 #include "federation/client/state/known_notes.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "federation/report/run_history.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -93,7 +94,24 @@ StatedRun with_ledgers(StatedRun run, const RunRecord& record,
   return concluded_run(std::move(run));
 }
 
+privacy::RunProgress progress_of(const RunRecord& record, const StatedRun& run,
+                                 const std::filesystem::path& run_folder) {
+  if (record.status == RunStatus::finished) return privacy::RunProgress::finished;
+  const auto has_steps = [](const auto& hospital) { return hospital.steps > 0; };
+  const bool has_trained = std::ranges::any_of(run.hospitals, has_steps) ||
+                           std::ranges::any_of(record.hospitals, has_steps) ||
+                           rounds_held(record, run_folder) > 0;
+  return has_trained ? privacy::RunProgress::unfinished : privacy::RunProgress::untrained;
+}
+
 }  // namespace
+
+std::uint32_t rounds_held(const RunRecord& record, const std::filesystem::path& run_folder) {
+  if (record.status == RunStatus::finished) return record.rounds;
+  const auto lines = metrics::read_metrics(run_folder / "metrics.jsonl");
+  if (!lines) return record.rounds;
+  return std::max(record.rounds, std::min(history_of(*lines).completed(), record.rounds_planned));
+}
 
 StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& run_folder) {
   StatedRun run{"", "", "", record.sampling_rate, record.noise_multiplier, record.delta};
@@ -163,7 +181,9 @@ Result<AdapterStatement> history_of_run(const RunRecord& record,
   if (!history.runs.empty()) history.runs.pop_back();
   HIPPOCRYPT_TRY(auto own, trains_alone(run_folder) ? read_start_statement(run_folder)
                                                     : read_origin(run_folder));
-  own.add(run_in_ledgers(record, run_folder));
+  StatedRun run = run_in_ledgers(record, run_folder);
+  history.progress = progress_of(record, run, run_folder);
+  own.add(std::move(run));
   history.append(own);
   return history;
 }

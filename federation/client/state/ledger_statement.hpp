@@ -9,6 +9,10 @@
 
 namespace hippocrypt::federation {
 
+/// Returns how many rounds the run has held. The record of one that is running or was killed lags
+/// behind, so its metrics count too.
+std::uint32_t rounds_held(const RunRecord& record, const std::filesystem::path& run_folder);
+
 /// Returns the run with the hospitals of `record`. Where a ledger cannot be read, that hospital's
 /// epsilon is unknown.
 StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& run_folder);
@@ -31,8 +35,8 @@ Status check_received_origin(const std::vector<std::string>& public_runs,
 /// in "patient, accounts_overlap". The signed message has no other field for them.
 std::string reported_unit(const PrivacyConfig& settings, const std::string& hospital);
 
-/// Returns the history of the run's adapter, or of the one that an unfinished run will make.
-/// Errors: those of read_statement.
+/// Returns the history of the run's adapter, or of the one that an unfinished run will make,
+/// with the run's progress. Errors: those of read_statement.
 Result<AdapterStatement> history_of_run(const RunRecord& record,
                                         const std::filesystem::path& run_folder);
 

@@ -1,4 +1,4 @@
-#include "app/records/report/chart_frame.hpp"
+#include "app/records/plot/chart_frame.hpp"
 
 #include <fmt/format.h>
 

@@ -1,3 +1,5 @@
+#include "app/records/plot/svg_chart.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -5,8 +7,7 @@
 #include <map>
 
 #include "app/records/page/svg_text.hpp"
-#include "app/records/report/chart.hpp"
-#include "app/records/report/chart_frame.hpp"
+#include "app/records/plot/chart_frame.hpp"
 
 namespace hippocrypt::app {
 namespace {

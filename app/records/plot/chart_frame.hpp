@@ -1,11 +1,10 @@
 #pragma once
-// Internal to app/records/report: an SVG with axes, ticks and labels.
+// Internal to app/records: an SVG with axes, ticks and labels.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "app/records/report/chart.hpp"
 
 namespace hippocrypt::app {
 

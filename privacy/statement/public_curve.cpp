@@ -1,0 +1,62 @@
+#include "privacy/statement/public_curve.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "privacy/accounting/budget_accountant.hpp"
+#include "privacy/statement/figures.hpp"
+
+namespace hippocrypt::privacy {
+namespace {
+
+/// Each point composes the steps before it, and every party draws the curve when a run ends.
+constexpr std::uint32_t most_curve_points = 16;
+
+std::vector<std::uint32_t> rounds_to_draw(std::uint32_t rounds) {
+  const std::uint32_t stride = 1 + rounds / (most_curve_points + 1);
+  std::vector<std::uint32_t> drawn;
+  for (std::int64_t round = rounds; round > 1; round -= stride)
+    drawn.push_back(static_cast<std::uint32_t>(round));
+  if (rounds > 0) drawn.push_back(1);
+  std::ranges::reverse(drawn);
+  return drawn;
+}
+
+}  // namespace
+
+std::vector<RoundEpsilon> public_curve(const StatedRun& run, std::uint32_t rounds,
+                                       std::uint32_t steps_per_round) {
+  if (!run.bound || run.lacks_noise()) return {};
+  // The steps with the least noise come first, so that no schedule costs more at any round.
+  auto stretches = run.bound->training;
+  std::ranges::sort(stretches);
+  BudgetAccountant account;
+  std::vector<RoundEpsilon> curve;
+  for (const std::uint32_t round : rounds_to_draw(rounds)) {
+    const std::uint64_t steps = std::uint64_t{round} * steps_per_round;
+    for (auto& [noise, left] : stretches) {
+      const std::uint64_t taken = std::min(left, steps - account.steps());
+      if (taken > 0) account.add({run.bound->sampling_rate, noise, taken});
+      left -= taken;
+    }
+    curve.push_back({round, account.spent(run.bound->delta).epsilon});
+  }
+  return curve;
+}
+
+std::string curve_explanation(const RoundEpsilon& last, const Statement& statement) {
+  std::string text = fmt::format(
+      "The curve is derived from the public settings of this run's training, for a hospital that "
+      "takes part in every round. It reaches {} after round {}.",
+      epsilon_text(last.epsilon), last.round);
+  if (statement.collusion) text += " It holds under the same condition as the first epsilon.";
+  if (!statement.epsilon || epsilon_text(*statement.epsilon) == epsilon_text(last.epsilon))
+    return text;
+  return fmt::format(
+      "{} The model's epsilon is higher, because it covers {}all planned steps, a few that a crash "
+      "could waste, any private evaluation, and a hospital with more patients than it declared.",
+      text, statement.has_earlier_runs ? "its earlier runs, " : "");
+}
+
+}  // namespace hippocrypt::privacy
