@@ -136,9 +136,9 @@ std::string uncharged_lines(const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
   std::string text = privacy::charge_sentence(budget.name, false, false) + '\n';
   if (!budget.last) return text;
-  return fmt::format(
-      "{}Its other runs, as of today: {}.\n", text,
-      privacy::spent_text({report.spent.epsilon, report.collusion, report.budget, budget.subject()}));
+  return fmt::format("{}Its other runs, as of today: {}.\n", text,
+                     privacy::spent_text({report.spent.epsilon, report.collusion, report.budget,
+                                          budget.subject()}));
 }
 
 std::string of_hospital(const federation::RunRecord& record, const HospitalBudget& budget) {
@@ -252,8 +252,7 @@ std::string opening_text(const privacy::Statement& model, const federation::RunR
 std::string summary_text(const privacy::Statement& model, const federation::RunRecord& record,
                          const std::vector<HospitalBudget>& budgets) {
   std::vector<privacy::Passage> passages = lay_summary(model);
-  if (model.epsilon)
-    passages.back().items.append_range(account_checks(model, record, budgets));
+  if (model.epsilon) passages.back().items.append_range(account_checks(model, record, budgets));
   std::string text = opening_text(model, record, budgets);
   for (const privacy::Passage& passage : passages) {
     text += passage.heading + '\n';
@@ -334,10 +333,13 @@ ordered_json statement_json(const privacy::Statement& model, const federation::R
   }
   std::vector<std::string> scope = clause_texts(privacy::covered());
   for (const auto& one : privacy::not_covered()) scope.push_back("not covered: " + one.text);
-  return {
-      {"run", record.run}, {"progress", progress_sentence(model.progress)}, {"model", federation::statement_json(model)},
-      {"software", version_line()}, {"hospitals", std::move(hospitals)},
-      {"covered", scope},           {"assumed", clause_texts(stated_assumptions(model, budgets))}};
+  return {{"run", record.run},
+          {"progress", progress_sentence(model.progress)},
+          {"model", federation::statement_json(model)},
+          {"software", version_line()},
+          {"hospitals", std::move(hospitals)},
+          {"covered", scope},
+          {"assumed", clause_texts(stated_assumptions(model, budgets))}};
 }
 
 }  // namespace hippocrypt::cli

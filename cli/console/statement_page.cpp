@@ -159,8 +159,8 @@ Result<std::string> statement_page(const Json& statement, const std::string& hos
                        markup_text(text_in(statement, "run")) + "</h1>\n";
     body += html_paragraph(privacy::charge_sentence(hospital, has_trained, has_scored) + ' ' +
                            text_in(statement, "progress"));
-    body += has_trained || has_scored ? charged_statement(account, model)
-                                      : uncharged_statement(model);
+    body +=
+        has_trained || has_scored ? charged_statement(account, model) : uncharged_statement(model);
     return html_page("Privacy statement of " + hospital, body + "</article>\n",
                      text_in(statement, "software"));
   }

@@ -31,8 +31,7 @@ const ReleaseWords& words_of(Release release) {
        "Read its reservations before you share this"},
       {"no", "No. It descends from training without noise, and can repeat what the notes say.",
        "This is NOT private, and is as confidential as the notes"},
-      {"no_model", "There is no model, because the run has not finished.",
-       "This run has no model"},
+      {"no_model", "There is no model, because the run has not finished.", "This run has no model"},
   }};
   return all.at(std::to_underlying(release));
 }

@@ -75,7 +75,8 @@ std::string account_sentences(const StatedAccount& account) {
 
 const char* progress_sentence(RunProgress progress) {
   if (progress == RunProgress::finished) return "This run has finished.";
-  if (progress == RunProgress::untrained) return "This run has trained nothing, so it has no model.";
+  if (progress == RunProgress::untrained)
+    return "This run has trained nothing, so it has no model.";
   return "This run has not finished, so it has no model yet. What is said of the model holds for "
          "the one that it would make.";
 }

@@ -4,9 +4,9 @@
 #include <cmath>
 
 #include "app/records/page/svg_text.hpp"
+#include "app/records/plot/chart_frame.hpp"
 #include "app/records/plot/epsilon_plot.hpp"
 #include "app/records/report/chart.hpp"
-#include "app/records/plot/chart_frame.hpp"
 
 namespace hippocrypt::app {
 namespace {

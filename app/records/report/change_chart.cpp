@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "app/records/page/svg_text.hpp"
-#include "app/records/report/chart.hpp"
 #include "app/records/plot/chart_frame.hpp"
+#include "app/records/report/chart.hpp"
 #include "app/records/report/html_parts.hpp"
 
 namespace hippocrypt::app {

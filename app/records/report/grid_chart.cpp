@@ -5,8 +5,8 @@
 #include <cstring>
 
 #include "app/records/page/svg_text.hpp"
-#include "app/records/report/chart.hpp"
 #include "app/records/plot/chart_frame.hpp"
+#include "app/records/report/chart.hpp"
 
 namespace hippocrypt::app {
 namespace {

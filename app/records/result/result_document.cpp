@@ -55,9 +55,10 @@ std::vector<task::PublicList> lists_to_show(const task::TaskConfig& task, bool h
 
 Passage public_text_section(const task::TaskConfig& task, bool has_label_table) {
   constexpr std::size_t most_listed = 1000;  // A list of terms may have megabytes.
-  Passage section{"Text in this model",
-                  {fmt::format("The model holds {} as it was written, without any noise.",
-                               has_label_table ? "this text, and each label above," : "this text")}};
+  Passage section{
+      "Text in this model",
+      {fmt::format("The model holds {} as it was written, without any noise.",
+                   has_label_table ? "this text, and each label above," : "this text")}};
   for (const auto& [key, entry, texts] : lists_to_show(task, has_label_table)) {
     const auto listed = std::span{texts}.first(std::min(texts.size(), most_listed));
     std::string item = fmt::format("task.{}: {}", key, fmt::join(listed, "; "));

@@ -61,7 +61,8 @@ std::string result_body(const SharedResult& result) {
 
 std::string result_page(const SharedResult& result, const std::string& software) {
   const bool is_confidential = release_of(result.statement) == privacy::Release::no;
-  const std::string title = (is_confidential ? "Confidential result of " : "Result of ") + result.run;
+  const std::string title =
+      (is_confidential ? "Confidential result of " : "Result of ") + result.run;
   const std::string header =
       fmt::format("<header>\n<h1>{}</h1>\n<p class=\"notice\"><strong>{}</strong></p>\n</header>\n",
                   markup_text(title), markup_text(result_sentences(result)));
@@ -69,7 +70,8 @@ std::string result_page(const SharedResult& result, const std::string& software)
                                        : "This page holds only settings and figures with noise.";
   footer += " It loads nothing from anywhere.";
   if (!software.empty()) footer += " It was made by " + software + '.';
-  return html_page(title, "<article class=\"result\">\n" + header + result_body(result) + "</article>\n",
+  return html_page(title,
+                   "<article class=\"result\">\n" + header + result_body(result) + "</article>\n",
                    footer);
 }
 

@@ -53,6 +53,12 @@ bool trains_alone(const std::filesystem::path& run_folder) {
   return is_there(run_folder / "checkpoints");
 }
 
+/// A simulation keeps its aggregator's journal, and a hospital that has joined a federation has
+/// none.
+bool has_joined(const std::filesystem::path& run_folder) {
+  return !trains_alone(run_folder) && !is_there(run_folder / "aggregator");
+}
+
 /// Returns whether the run descends from a public run that learned a ledger's notes.
 bool starts_from_notes(const privacy::KnownOverlaps& overlaps,
                        const std::filesystem::path& run_folder) {
@@ -68,7 +74,7 @@ bool starts_from_notes(const privacy::KnownOverlaps& overlaps,
 StatedRun with_ledgers(StatedRun run, const RunRecord& record,
                        const std::filesystem::path& run_folder, bool is_current) {
   if (trains_alone(run_folder)) run.hospitals.clear();
-  const bool has_remote_hospitals = run.hospitals.size() > record.hospitals.size();
+  const bool is_joined = has_joined(run_folder);
   privacy::BudgetReportOptions options;
   options.most_pld_rows = 1;
   for (const HospitalRecord& entry : record.hospitals) {
@@ -89,7 +95,7 @@ StatedRun with_ledgers(StatedRun run, const RunRecord& record,
     hospital.notes_declared_public = !overlaps.public_runs.empty();
     hospital.ids_in_doubt = has_ids_in_doubt(overlaps, privacy::cohorts_or_first(run.cohorts));
     hospital.starts_from_notes = starts_from_notes(overlaps, run_folder);
-    hospital.is_local = has_remote_hospitals;
+    hospital.is_local = is_joined;
   }
   return concluded_run(std::move(run));
 }
