@@ -30,6 +30,7 @@ struct AggregatorProcessOptions {
   bool finishes = false;  ///< The resumed run ends after its last completed round.
   /// Folder of the adapter that a new run begins from; empty: a fresh one.
   std::filesystem::path continues;
+  Status may_continue;  ///< Its error refuses that adapter, before a run is opened.
   const std::atomic<bool>* stop = nullptr;  ///< set it to end cleanly; outlives the call
   std::atomic<bool>* reload = nullptr;      ///< set it to read certificates and lists again
   /// How long hospitals that are away may take, after the last round, to fetch the final adapter.

@@ -51,6 +51,7 @@ Status end_where_it_stands(const std::filesystem::path& folder, std::uint32_t cl
 }  // namespace
 
 Result<OpenRun> open_aggregator_run(const AggregatorProcessOptions& options) {
+  HIPPOCRYPT_TRY_VOID(options.may_continue);
   HIPPOCRYPT_TRY(auto run,
                  options.resume
                      ? open_run(options.config, federation::federation_settings(options.config),

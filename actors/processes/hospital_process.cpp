@@ -160,8 +160,8 @@ Result<Welcome> wait_for_welcome(const Own& own, Participation& participation) {
 }
 
 /// Until the hospital's actor has ended. Errors: cancelled, unavailable (the run stopped), those of
-/// check_welcome and ledger_status, mismatch (the aggregator holds another run by now), and why the
-/// hospital could not begin or go on.
+/// check_welcome, ledger_status and origin_status, mismatch (the aggregator holds another run by
+/// now), and why the hospital could not begin or go on.
 Status take_part(const Own& own, const Welcome& first, Participation& participation,
                  RunObserver& observer, const std::function<Status(ByteView)>& check_origin) {
   Status outcome;
@@ -172,6 +172,7 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
       return Error{Errc::cancelled, "stopped by the user; the same command continues the run"};
     }
     HIPPOCRYPT_TRY_VOID(participation.ledger_status());
+    HIPPOCRYPT_TRY_VOID(participation.origin_status());
     participation.receive([&](const Heard& heard) {
       if (const auto* again = std::get_if<Welcome>(&heard)) {
         if (again->run != first.run) {
@@ -281,7 +282,7 @@ Status hold_run(const Own& own, const Welcome& welcome, Participation& participa
   privacy::ModelHistory told = own.options.inherited;
   const auto check_origin = [&](ByteView document) -> Status {
     HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(document));
-    for (const Notice& notice : origin.news(own.options.config, told))
+    for (const Notice& notice : origin.news(own.options.config, own.options.stated_hospitals, told))
       observer.take(federation::metrics::event_of(notice));
     return federation::check_received_origin(public_runs, result.run_folder);
   };
@@ -299,6 +300,8 @@ Result<RunResult> take_part(const Own& own, Participation& participation) {
   HIPPOCRYPT_TRY(const auto welcome, wait_for_welcome(own, participation));
   HIPPOCRYPT_TRY_VOID(check_welcome(own, welcome));
   HIPPOCRYPT_TRY_VOID(check_run(own, welcome.run));
+  // The origin follows the welcome, and other settings are the more telling cause.
+  HIPPOCRYPT_TRY_VOID(participation.origin_status());
   HIPPOCRYPT_TRY(auto result, open_own_run(own, welcome.run));
   if (result.record.status != federation::RunStatus::finished) {
     const auto& options = own.options;

@@ -33,6 +33,10 @@ struct HospitalProcessOptions : RunSetup {
   std::shared_ptr<std::atomic<bool>> connected = std::make_shared<std::atomic<bool>>(false);
   federation::CrashHook on_point;
   privacy::ModelHistory inherited;  ///< from the models that this hospital uses
+  /// Lists the hospitals as this one's statement will; empty: nothing is known of any.
+  std::vector<privacy::StatedHospital> stated_hospitals;
+  /// Its error refuses the adapter that the aggregator starts from. Another thread calls it.
+  std::function<Status(const privacy::ModelHistory& start)> check_start;
   Status may_begin;  ///< Its error refuses a run that this hospital has not begun yet.
   bool is_short_of_budget = false;  ///< It cannot pay for all rounds, which the aggregator is told.
 };

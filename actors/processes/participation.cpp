@@ -13,12 +13,13 @@ namespace hippocrypt::actors {
 namespace {
 
 /// Returns this hospital's report, if there is any. Errors: unsupported (the aggregator takes
-/// none), those of ReceivedOrigin::decode and admit_dependencies.
+/// none), those of ReceivedOrigin::decode, admit_dependencies and check_start.
 Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options,
                                            ByteView document) {
   HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(document));
   HIPPOCRYPT_TRY_VOID(privacy::admit_dependencies(
       origin.dependencies(), federation::decision_on_privacy(options.config, true)));
+  if (options.check_start) HIPPOCRYPT_TRY_VOID(options.check_start(origin.first_adapter));
   if (options.inherited.empty()) return std::optional<Frame>{};
   if (!origin.takes_reports) {
     return Error{Errc::unsupported,
@@ -39,7 +40,7 @@ Participation::Participation(caf::actor_system& system, const Own& own)
     return refusal->keep(
         federation::check_ledger_witness(own.options.config, own.options.index, sealed));
   };
-  const auto check_origin = [&own, refusal = refusal_](ByteView document) {
+  const auto check_origin = [&own, refusal = origin_refusal_](ByteView document) {
     auto report = answer_origin(own.options, document);
     return report ? report : refusal->keep(report.error()).error();
   };

@@ -67,9 +67,10 @@ class Participation {
   const std::optional<std::string>& hospital_end() const { return end_; }
   /// Another process has taken this one's place at the aggregator, or the certificate is revoked.
   bool is_shut_out() const { return *is_shut_out_; }
-  /// Errors: tampered (the ledger is older than what the aggregator has kept), those of
-  /// admit_dependencies.
+  /// Errors: tampered (the ledger is older than what the aggregator has kept).
   Status ledger_status() const { return refusal_->status(); }
+  /// Errors: those of admit_dependencies and of HospitalProcessOptions::check_start.
+  Status origin_status() const { return origin_refusal_->status(); }
 
   void report_budget(const federation::BudgetStatement& statement);
   /// Has the aggregator keep where the ledger ends now.
@@ -85,6 +86,7 @@ class Participation {
   caf::scoped_actor self_;
   caf::actor observer_;
   std::shared_ptr<LedgerRefusal> refusal_ = std::make_shared<LedgerRefusal>();
+  std::shared_ptr<LedgerRefusal> origin_refusal_ = std::make_shared<LedgerRefusal>();
   std::shared_ptr<std::atomic<bool>> is_shut_out_ = std::make_shared<std::atomic<bool>>(false);
   AggregatorGatewayActor gateway_;
   std::unique_ptr<ServerConnections> servers_;

@@ -2,15 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <cmath>
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
 #include "base/text_table.hpp"
-#include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
-#include "federation/common/ledger_place.hpp"
-#include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/figures.hpp"
 #include "privacy/statement/spending.hpp"
@@ -100,31 +96,6 @@ ordered_json planned_budget_json(const BudgetForecast& budget) {
   if (budget.collusion_at_most) out["collusion_at_most"] = budget.collusion_at_most->epsilon;
   if (budget.short_collusion_budget) out["short_collusion_budget"] = *budget.short_collusion_budget;
   return out;
-}
-
-privacy::Statement forecast_statement(const RunPlan& plan, privacy::ModelHistory inherited) {
-  const federation::PrivacyConfig& settings = plan.config.privacy;
-  std::vector<privacy::StatedHospital> ledgers;
-  if (plan.hospitals.size() < plan.config.hospitals.size())
-    return planned_statement(plan.config, std::move(inherited));
-  for (const HospitalPlan& hospital : plan.hospitals) {
-    const BudgetForecast& budget = hospital.budget;
-    privacy::StatedHospital& stated = ledgers.emplace_back(
-        privacy::StatedHospital{.name = hospital.name,
-                                .epsilon = budget.at_most,
-                                .delta = budget.delta_total,
-                                .relation = budget.is_replace_one ? "replace_one" : "add_remove",
-                                .no_noise = std::isinf(budget.before.epsilon),
-                                .collusion = budget.collusion_at_most});
-    if (settings.ledger == federation::LedgerPlace::run) continue;
-    const auto known = privacy::known_overlaps_of_ledger(ledger_of(settings, hospital.name));
-    stated.accounts_overlap =
-        !known.accounts.empty() || (hospital.account && !hospital.account->overlapping.empty());
-    stated.ids_in_doubt = has_ids_in_doubt(known, plan.config.charged_cohorts()) ||
-                          (hospital.account && hospital.account->are_ids_in_doubt);
-    stated.notes_declared_public = !known.public_runs.empty();
-  }
-  return planned_statement(plan.config, std::move(inherited), std::move(ledgers));
 }
 
 }  // namespace hippocrypt::app

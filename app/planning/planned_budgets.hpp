@@ -12,7 +12,4 @@ namespace hippocrypt::app {
 std::string planned_budgets_text(const RunPlan& plan);
 nlohmann::ordered_json planned_budget_json(const federation::BudgetForecast& budget);
 
-/// States the planned model, with the most that the ledgers on this machine will show.
-privacy::Statement forecast_statement(const RunPlan& plan, privacy::ModelHistory inherited);
-
 }  // namespace hippocrypt::app

@@ -10,8 +10,8 @@
 #include "app/common/quantities.hpp"
 #include "app/planning/head_plan.hpp"
 #include "app/planning/largest_micro_batch.hpp"
+#include "app/planning/model_forecast.hpp"
 #include "app/planning/placement/local_layers.hpp"
-#include "app/planning/planned_budgets.hpp"
 #include "app/planning/recent_timing.hpp"
 #include "app/planning/run_dependencies.hpp"
 #include "app/planning/step_padding.hpp"
@@ -19,6 +19,7 @@
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/agreed_start.hpp"
 #include "federation/adapter/run_shape.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_engine.hpp"
@@ -90,8 +91,22 @@ class Outlook {
     HIPPOCRYPT_TRY(out_.partitions, notes_.partitions());
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
-    out_.statement = forecast_statement(
-        out_, models ? inherited_history(models->all) : privacy::ModelHistory{{}, true});
+    return state_planned_model(models ? inherited_history(models->all)
+                                      : privacy::ModelHistory{{}, true});
+  }
+
+  /// The model of a hospital's run also descends from the start that the hospital has accepted.
+  Status state_planned_model(privacy::ModelHistory inherited) {
+    if (!options_.site) {
+      out_.statement = forecast_statement(out_, std::move(inherited));
+      return {};
+    }
+    const PlannedSite& site = *options_.site;
+    HIPPOCRYPT_TRY(const auto start,
+                   federation::AgreedStart::accepted(site.file.federation).read());
+    if (start) inherited.depend_on(*start);
+    out_.statement = planned_statement(options_.config, std::move(inherited),
+                                       study_hospitals(notes_, site.hospital));
     return {};
   }
 

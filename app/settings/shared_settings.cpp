@@ -55,13 +55,6 @@ std::string toml_section(const std::string& header, const toml::table& section) 
   return text;
 }
 
-/// Returns the last part of a path; for a run's adapter, that is the run.
-std::string last_name_of(std::filesystem::path path) {
-  if (!path.has_filename()) path = path.parent_path();
-  if (path.filename() == "adapter" && path.has_parent_path()) path = path.parent_path();
-  return path.filename().string();
-}
-
 std::map<std::string, std::string> flat_settings(toml::table file) {
   std::map<std::string, std::string> flat;
   // Each pinned key is an entry of its own, so that a reader sees whose key has changed.
@@ -126,6 +119,12 @@ std::vector<std::string> listed_hospitals(const toml::table& file) {
 
 bool is_global_model_name(const std::string& name) {
   return model::is_hub_name(name) || model::is_reserved_model_name(name);
+}
+
+std::string last_name_of(std::filesystem::path path) {
+  if (!path.has_filename()) path = path.parent_path();
+  if (path.filename() == "adapter" && path.has_parent_path()) path = path.parent_path();
+  return path.filename().string();
 }
 
 toml::table shared_settings(toml::table file) {

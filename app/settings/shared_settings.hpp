@@ -19,6 +19,9 @@ Status save_toml(const std::filesystem::path& path, const toml::table& file);
 
 std::vector<std::string> listed_hospitals(const toml::table& file);
 
+/// Returns the last part of a path; for a run's adapter, that is the run.
+std::string last_name_of(std::filesystem::path path);
+
 /// Returns a federation's file without its paths. The model and adapter.start keep a name.
 toml::table shared_settings(toml::table file);
 

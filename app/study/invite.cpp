@@ -13,9 +13,14 @@
 #include "app/settings/load_config.hpp"
 #include "app/settings/planned_count.hpp"
 #include "app/settings/site_config.hpp"
+#include "app/study/limits.hpp"
+#include "app/study/next_run.hpp"
 #include "base/file.hpp"
 #include "base/net/provision/authority.hpp"
 #include "base/plain_name.hpp"
+#include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/agreed_start.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_settings.hpp"
 #include "model/files/model_sample.hpp"
@@ -168,7 +173,44 @@ Status check_run_is_new(const federation::SiteFile& site,
                            next.run.name)};
 }
 
+/// Puts the start into the invitation, and holds the aggregator to it.
+Status announce_start(const StudyStart& start, const std::filesystem::path& settings_file,
+                      Invitation& invitation) {
+  invitation.start = start.name;
+  invitation.start_history = federation::history_text(start.history);
+  return federation::AgreedStart::announced(settings_file).keep(start.history);
+}
+
+/// Returns the coordinator's settings after the change.
+Result<Document> changed_study(const federation::SiteFile& site, const StudyChange& change) {
+  HIPPOCRYPT_TRY(const Document present, Document::load(site.federation, {}));
+  toml::table file = present.root();
+  if (!change.hospitals.empty()) replace_hospitals(file, change.hospitals);
+  // An empty key keeps the roster in any mode, because earlier approvals have relied on it.
+  toml::table* first = file["hospital"][0].as_table();
+  if (first != nullptr && pins_keys(present.root())) first->insert("public_key", "");
+  // A run of another name is counted for only if that is asked again.
+  const auto is_name = [](const std::string& text) { return text.starts_with("run.name="); };
+  toml::table* evaluation = file["evaluation"].as_table();
+  if (evaluation != nullptr && std::ranges::any_of(change.overrides, is_name))
+    evaluation->erase("count_first");
+  HIPPOCRYPT_TRY(Document next,
+                 Document::parse(toml_file_text(file), site.federation, change.overrides));
+  if (next.root()["model"]["path"].value<std::string>() !=
+      present.root()["model"]["path"].value<std::string>())
+    HIPPOCRYPT_TRY_VOID(renew_tokenizer(next));
+  HIPPOCRYPT_TRY_VOID(pin_signing_keys(site, next));
+  return next;
+}
+
 }  // namespace
+
+privacy::Statement Invited::model_statement() const {
+  const auto models = federation::initial_dependencies(config, {});
+  auto inherited = models ? inherited_history(*models) : privacy::ModelHistory{{}, true};
+  inherited.depend_on(start.history);
+  return planned_statement(config, std::move(inherited));
+}
 
 Result<Invitation> CoordinatorFolder::invitation() const {
   const auto kept = aggregator() / kept_invitation_file;
@@ -209,45 +251,39 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   HIPPOCRYPT_TRY(const Draft draft, draft_config(study, user, none));
   const Document& document = draft.document;
   HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
+  HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config));
   SystemRandom random;
   HIPPOCRYPT_TRY(const auto authority,
                  net::Authority::create(folder.authority(), study.name, study.days, now, random));
   HIPPOCRYPT_TRY_VOID(save_toml(document.path(), document.root()));
+  HIPPOCRYPT_TRY_VOID(announce_start({}, document.path(), invitation));
   HIPPOCRYPT_TRY(auto invited,
                  write_invitation(folder, authority, invitation, std::move(config), now));
   HIPPOCRYPT_TRY_VOID(write_aggregator(folder, authority, invitation, now));
   return invited;
 }
 
-Result<Invited> update_study(const CoordinatorFolder& folder,
-                             const std::vector<std::string>& overrides,
-                             const std::vector<std::string>& hospitals, WallTime now) {
+Result<Invited> update_study(const CoordinatorFolder& folder, const StudyChange& change,
+                             WallTime now) {
   HIPPOCRYPT_TRY(Invitation invitation, folder.invitation());
   HIPPOCRYPT_TRY(const auto authority, net::Authority::open(folder.authority()));
   HIPPOCRYPT_TRY(const toml::table before, parse_shared_settings(invitation.settings));
   HIPPOCRYPT_TRY(const auto site, load_site(folder.site_file(), {}));
-  HIPPOCRYPT_TRY(const Document present, Document::load(site.federation, {}));
-  toml::table file = present.root();
-  if (!hospitals.empty()) replace_hospitals(file, hospitals);
-  // An empty key keeps the roster in any mode, because earlier approvals have relied on it.
-  toml::table* first = file["hospital"][0].as_table();
-  if (first != nullptr && pins_keys(present.root())) first->insert("public_key", "");
-  // A run of another name is counted for only if that is asked again.
-  const auto is_name = [](const std::string& text) { return text.starts_with("run.name="); };
-  toml::table* evaluation = file["evaluation"].as_table();
-  if (evaluation != nullptr && std::ranges::any_of(overrides, is_name))
-    evaluation->erase("count_first");
-  HIPPOCRYPT_TRY(Document next, Document::parse(toml_file_text(file), site.federation, overrides));
-  if (next.root()["model"]["path"].value<std::string>() !=
-      present.root()["model"]["path"].value<std::string>())
-    HIPPOCRYPT_TRY_VOID(renew_tokenizer(next));
-  HIPPOCRYPT_TRY_VOID(pin_signing_keys(site, next));
+  HIPPOCRYPT_TRY(const Document next, changed_study(site, change));
   HIPPOCRYPT_TRY(auto config, fill_invitation(next, invitation));
   HIPPOCRYPT_TRY_VOID(check_run_is_new(site, config));
+  // Approving and revoking change no setting, and must work whatever the settings are.
+  if (!change.overrides.empty() || !change.hospitals.empty())
+    HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config));
+  auto changes = changed_settings(before, shared_settings(next.root()));
+  HIPPOCRYPT_TRY(auto start, choose_start(site.aggregator.runs, config, change.from_adapter,
+                                          invitation, changes));
   HIPPOCRYPT_TRY_VOID(save_toml(site.federation, next.root()));
+  HIPPOCRYPT_TRY_VOID(announce_start(start, site.federation, invitation));
   HIPPOCRYPT_TRY(auto invited,
                  write_invitation(folder, authority, invitation, std::move(config), now));
-  invited.changes = changed_settings(before, shared_settings(next.root()));
+  invited.changes = std::move(changes);
+  invited.start = std::move(start);
   return invited;
 }
 
@@ -258,7 +294,7 @@ Result<std::optional<Invited>> publish_roster(const CoordinatorFolder& folder, W
   if (!pins_keys(settings.root())) return invited;
   const auto members = approved_members(site, settings.root());
   if (!members && members.error().code == Errc::not_found) return invited;
-  HIPPOCRYPT_TRY(invited, update_study(folder, {}, {}, now));
+  HIPPOCRYPT_TRY(invited, update_study(folder, {}, now));
   return invited;
 }
 

@@ -9,6 +9,7 @@
 #include "app/study/study_files.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
+#include "privacy/statement/statement.hpp"
 
 namespace hippocrypt::app {
 
@@ -34,22 +35,39 @@ struct NewStudy : DraftOptions {
   unsigned days = 1825;            ///< of the authority
 };
 
+/// Is the adapter that the aggregator may start the study's run from.
+struct StudyStart {
+  std::string name = {};  ///< empty: there is none
+  privacy::ModelHistory history = {};
+};
+
 struct Invited {
   std::filesystem::path invitation;
   std::string fingerprint;  ///< of the authority
   federation::FederationConfig config;
   std::vector<SettingChange> changes = {};  ///< since the invitation before
+  StudyStart start = {};
+
+  /// Returns the statement that the run's model will get. Only a model that a hospital itself uses,
+  /// or a weakness of its account, can add to it.
+  privacy::Statement model_statement() const;
 };
 
-/// Checks everything before it writes anything. Errors: invalid_config, io, those of draft_config.
+struct StudyChange {
+  std::vector<std::string> overrides = {};
+  std::vector<std::string> hospitals = {};  ///< empty: those of before
+  std::string from_adapter = {};            ///< as choose_start takes it
+};
+
+/// Checks everything before it writes anything. Errors: invalid_config, io, those of draft_config
+/// and check_run_fits_limits.
 Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now,
                              const Dialogue& user);
 
-/// Applies `overrides`, replaces the hospitals if any are given, and writes a new invitation.
+/// Applies the change, and writes a new invitation.
 /// Errors: those of create_study, invalid_config (the run has begun with other settings).
-Result<Invited> update_study(const CoordinatorFolder& folder,
-                             const std::vector<std::string>& overrides,
-                             const std::vector<std::string>& hospitals, WallTime now);
+Result<Invited> update_study(const CoordinatorFolder& folder, const StudyChange& change,
+                             WallTime now);
 
 /// With shared noise, and once all hospitals are approved, writes an invitation that has their keys
 /// and the present revocations. Errors: those of update_study.

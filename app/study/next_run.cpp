@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 
 #include "app/drafting/draft_options.hpp"
 #include "app/planning/public_text_check.hpp"
@@ -15,6 +14,8 @@
 #include "clinical/heads/names/name_table.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/planned_bound.hpp"
+#include "federation/adapter/start_adapter.hpp"
+#include "federation/adapter/study_origin.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
@@ -79,6 +80,60 @@ privacy::RunBound training_part(privacy::RunBound bound) {
   return bound;
 }
 
+struct TrainedRun {
+  std::filesystem::path folder;
+  std::filesystem::file_time_type ended;
+  std::vector<std::string> cohorts;
+  std::optional<privacy::RunBound> bound;  ///< earlier releases recorded none
+};
+
+/// Lists the aggregator's finished runs that have trained, except the one with the name `next`.
+std::vector<TrainedRun> trained_runs(const std::filesystem::path& runs, const std::string& next) {
+  const auto own = federation::newest_run_of(runs, next);
+  std::vector<TrainedRun> found;
+  for (const auto& run : folder_entries(runs)) {
+    const auto record = federation::load_run_record(run);
+    if (run == own || !record || record->status != federation::RunStatus::finished ||
+        record->rounds_planned == 0)
+      continue;
+    const auto plan = federation::read_run_plan(run);
+    std::error_code ignored;
+    found.push_back({run, last_write_time(run / "run.json", ignored),
+                     privacy::cohorts_or_first(record->cohorts),
+                     plan ? plan->runs.back().bound : std::nullopt});
+  }
+  return found;
+}
+
+Result<StudyStart> named_start(const std::filesystem::path& runs, const std::string& name,
+                               const federation::FederationConfig& next) {
+  if (name == "none") return StudyStart{};
+  HIPPOCRYPT_TRY(const auto adapter, find_adapter(runs, name));
+  HIPPOCRYPT_TRY_VOID(federation::check_base_of_start(next, adapter));
+  HIPPOCRYPT_TRY(auto history, federation::read_statement(adapter));
+  // The name travels with the invitation, so it must not be a path.
+  return StudyStart{last_name_of(adapter), std::move(history)};
+}
+
+/// Returns the newest model, unless `next` has no use for it or would be refused with it.
+StudyStart default_start(const std::filesystem::path& runs,
+                         const federation::FederationConfig& next) {
+  const std::vector<TrainedRun> earlier = trained_runs(runs, next.run.name);
+  if (earlier.empty() || next.evaluation.counts_annotations()) return {};
+  const TrainedRun& newest = *std::ranges::max_element(earlier, {}, &TrainedRun::ended);
+  auto start = named_start(runs, (newest.folder / "adapter").string(), next);
+  if (!start) return {};
+  const bool is_refused = start->history.lacks_noise() &&
+                          decision_on_privacy(next, false) != privacy::NotPrivate::accepted;
+  return is_refused ? StudyStart{} : std::move(*start);
+}
+
+Result<StudyStart> kept_start(const std::filesystem::path& run) {
+  HIPPOCRYPT_TRY(auto history, federation::read_kept_origin(run));
+  std::string name = history.runs.empty() ? "" : history.runs.back().run;
+  return StudyStart{std::move(name), std::move(history)};
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> next_run_settings(const CoordinatorFolder& folder,
@@ -109,42 +164,54 @@ Result<std::vector<std::string>> next_run_settings(const CoordinatorFolder& fold
   return overrides;
 }
 
-EarlierRuns earlier_runs_of(const CoordinatorFolder& folder,
-                            const federation::FederationConfig& next) {
-  EarlierRuns earlier;
-  const auto site = load_site(folder.site_file(), {});
-  if (!site || next.evaluation.only) return earlier;
-  const auto own = federation::newest_run_of(site->aggregator.runs, next.run.name);
-  std::map<std::string, std::vector<privacy::RunBound>> by_cohort;
-  std::filesystem::file_time_type newest_time = std::filesystem::file_time_type::min();
-  for (const auto& run : folder_entries(site->aggregator.runs)) {
-    const auto record = federation::load_run_record(run);
-    const auto plan = federation::read_run_plan(run);
-    if (run == own || !record || !plan || record->status != federation::RunStatus::finished ||
-        record->rounds_planned == 0 || !plan->runs.back().bound)
-      continue;
-    std::error_code ignored;
-    if (const auto time = last_write_time(run / "run.json", ignored); time > newest_time) {
-      newest_time = time;
-      earlier.newest = record->run;
-    }
-    for (const std::string& cohort : privacy::cohorts_or_first(record->cohorts))
-      by_cohort[cohort].push_back(training_part(*plan->runs.back().bound));
+Result<StudyStart> choose_start(const std::filesystem::path& runs,
+                                const federation::FederationConfig& next, const std::string& given,
+                                const Invitation& earlier, std::span<const SettingChange> changes) {
+  const auto begun = federation::newest_run_of(runs, next.run.name);
+  if (begun && !given.empty()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("the run {} has begun, and keeps its start; name a new run with --run",
+                             next.run.name)};
   }
-  if (next.privacy.ledger == federation::LedgerPlace::run) return earlier;
+  if (!given.empty()) return named_start(runs, given, next);
+  const auto has_changed = [changes](std::string_view key) {
+    return std::ranges::contains(changes, key, &SettingChange::key);
+  };
+  const bool has_new_start = has_changed("adapter.start");
+  if (!earlier.start_history.empty() && !has_new_start && !has_changed("run.name") &&
+      !has_changed("model.path")) {
+    HIPPOCRYPT_TRY(auto origin,
+                   federation::ReceivedOrigin::decode(as_bytes(earlier.start_history)));
+    return StudyStart{earlier.start, std::move(origin.first_adapter)};
+  }
+  if (begun) return kept_start(*begun);
+  return has_new_start && !next.adapter.start.empty() ? StudyStart{} : default_start(runs, next);
+}
+
+std::optional<Notice> short_budget_warning(const CoordinatorFolder& folder,
+                                           const federation::FederationConfig& next) {
+  const auto site = load_site(folder.site_file(), {});
+  if (!site || next.evaluation.only || next.privacy.ledger == federation::LedgerPlace::run)
+    return std::nullopt;
+  const std::vector<TrainedRun> earlier = trained_runs(site->aggregator.runs, next.run.name);
   for (const std::string& cohort : next.charged_cohorts()) {
-    std::vector<privacy::RunBound>& runs = by_cohort[cohort];
+    std::vector<privacy::RunBound> runs;
+    for (const TrainedRun& run : earlier) {
+      if (run.bound && std::ranges::contains(run.cohorts, cohort))
+        runs.push_back(training_part(*run.bound));
+    }
+    if (runs.empty()) continue;
     runs.push_back(training_part(federation::planned_bound(next)));
-    const double needed = runs.size() > 1 ? bound_epsilon(runs, next.privacy.delta) : 0;
+    const double needed = bound_epsilon(runs, next.privacy.delta);
     if (needed <= next.privacy.budget) continue;
-    earlier.short_budget = Notice::warning(
+    return Notice::warning(
         "budget_short",
         fmt::format("hospitals that took part in the earlier runs need a budget of about {:g} for "
                     "this one, and with less they skip some or all of its rounds; train on new "
                     "patients with --cohort NAME, or propose that limit with --budget",
                     std::ceil(10 * needed) / 10));
   }
-  return earlier;
+  return std::nullopt;
 }
 
 }  // namespace hippocrypt::app

@@ -2,6 +2,7 @@
 // What the coordinator's next run takes over from the study's earlier ones.
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,14 +22,16 @@ Result<std::vector<std::string>> next_run_settings(const CoordinatorFolder& fold
                                                    const LabelAdditions& additions,
                                                    const OnNotice& note);
 
-struct EarlierRuns {
-  std::string newest = {};  ///< that has trained a model; empty: none has
-  /// It warns if the budget cannot cover the next run at hospitals that took part in them.
-  std::optional<Notice> short_budget = {};
-};
+/// Returns the start that `given` names: a run in `runs`, an adapter's folder or "none". If that is
+/// empty, the run keeps the start of the `earlier` invitation. If `changes` make it a new run, it
+/// gets the newest model that the study has trained. Errors: invalid_config (the run has begun),
+/// those of find_adapter, read_statement and check_base_of_start.
+Result<StudyStart> choose_start(const std::filesystem::path& runs,
+                                const federation::FederationConfig& next, const std::string& given,
+                                const Invitation& earlier, std::span<const SettingChange> changes);
 
-/// Looks at the aggregator's finished runs, except those with the name of `next`.
-EarlierRuns earlier_runs_of(const CoordinatorFolder& folder,
-                            const federation::FederationConfig& next);
+/// Warns if the budget cannot cover `next` at hospitals that took part in the earlier runs.
+std::optional<Notice> short_budget_warning(const CoordinatorFolder& folder,
+                                           const federation::FederationConfig& next);
 
 }  // namespace hippocrypt::app

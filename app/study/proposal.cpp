@@ -22,6 +22,7 @@
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
 #include "base/net/provision/authority.hpp"
+#include "federation/adapter/agreed_start.hpp"
 #include "federation/adapter/study_origin.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -234,18 +235,18 @@ Status review_hospital(Proposal& proposal) {
   return {};
 }
 
-Result<std::vector<privacy::Dependency>> offered_models(const actors::StudyStatus& status) {
-  if (status.origin.empty()) return std::vector<privacy::Dependency>{};
-  HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(as_bytes(status.origin)));
-  return origin.dependencies();
+/// Reads the origin in the aggregator's status, or the start's history in an invitation.
+Result<federation::ReceivedOrigin> offered_origin(const std::string& text) {
+  if (text.empty()) return federation::ReceivedOrigin{};
+  return federation::ReceivedOrigin::decode(as_bytes(text));
 }
 
 }  // namespace
 
 Result<std::string> settings_fingerprint(const actors::StudyStatus& status) {
-  HIPPOCRYPT_TRY(const auto models, offered_models(status));
+  HIPPOCRYPT_TRY(const auto origin, offered_origin(status.origin));
   // A consent by fingerprint also holds for these models only.
-  const bool is_fresh = inherited_history(models).empty();
+  const bool is_fresh = inherited_history(origin.dependencies()).empty();
   return net::spoken_fingerprint(as_bytes(status.settings + (is_fresh ? "" : status.origin)));
 }
 
@@ -267,9 +268,11 @@ Result<StudyOffer> StudyOffer::read(const std::filesystem::path& file,
     HIPPOCRYPT_TRY_VOID(check_same_authority(file, invitation.authority, trusted));
   HIPPOCRYPT_TRY(auto settings, net::in_file(file, invited_settings(invitation)));
   HIPPOCRYPT_TRY(Bytes bytes, read_file(file, max_config_bytes));
+  HIPPOCRYPT_TRY(const auto origin, net::in_file(file, offered_origin(invitation.start_history)));
   const net::AuthorityFacts& facts = authority.authority();
-  return StudyOffer{facts.federation, facts.fingerprint, std::move(settings), std::move(invitation),
-                    std::move(bytes)};
+  return StudyOffer{facts.federation,      facts.fingerprint, std::move(settings),
+                    std::move(invitation), std::move(bytes),  origin.dependencies(),
+                    origin.first_adapter};
 }
 
 Result<StudyOffer> StudyOffer::fetch(const std::filesystem::path& folder) {
@@ -277,10 +280,11 @@ Result<StudyOffer> StudyOffer::fetch(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const auto authority, net::TrustAnchor::load(site.tls.authority, {}));
   HIPPOCRYPT_TRY(const auto status, request_status(site));
   HIPPOCRYPT_TRY(auto settings, parse_shared_settings(status.settings));
-  HIPPOCRYPT_TRY(auto models, offered_models(status));
+  HIPPOCRYPT_TRY(const auto origin, offered_origin(status.origin));
   HIPPOCRYPT_TRY(auto fingerprint, settings_fingerprint(status));
   StudyOffer offer{authority.authority().federation, std::move(fingerprint), std::move(settings)};
-  offer.models = std::move(models);
+  offer.models = origin.dependencies();
+  offer.start = origin.first_adapter;
   return offer;
 }
 
@@ -343,6 +347,8 @@ Status Proposal::accept(std::string_view consent) const {
         write_file_atomically(party.folder / kept_invitation_file, offer.invitation_bytes));
   }
   if (spending) HIPPOCRYPT_TRY_VOID(save_consent(settings, *spending));
+  if (party.role == net::Role::hospital)
+    HIPPOCRYPT_TRY_VOID(federation::AgreedStart::accepted(settings.path()).keep(offer.start));
   HIPPOCRYPT_TRY_VOID(save_toml(settings.path(), settings.root()));
   HIPPOCRYPT_TRY_VOID(save_toml(site.path(), own));
   return write_file_atomically(party.folder / accepted_terms_file,

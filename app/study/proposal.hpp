@@ -21,6 +21,7 @@ struct StudyOffer {
   std::optional<Invitation> invitation = {};
   Bytes invitation_bytes = {};
   std::vector<privacy::Dependency> models = {};  ///< that the aggregator's run depends on
+  privacy::ModelHistory start = {};  ///< is the one of these that the aggregator starts from
 
   /// Errors: those of read_study_file and parse_shared_settings, stale (it has expired), mismatch
   /// (`folder` has another study).

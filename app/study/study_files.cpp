@@ -14,8 +14,9 @@
 
 namespace hippocrypt::app {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Invitation, authority, revoked, aggregator, server, settings,
-                                   model_fingerprint, expires)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Invitation, authority, revoked, aggregator, server,
+                                                settings, model_fingerprint, expires, start,
+                                                start_history)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StudyRequest, authority, certificate_request, expires)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StudyAnswer, authority, revoked, certificate)
 

@@ -27,6 +27,9 @@ struct Invitation {
   std::string settings;            ///< TOML of shared_settings
   std::string model_fingerprint;
   std::string expires;  ///< as iso_time writes it
+  /// These hold the name and the history_text of the adapter that the aggregator may start from.
+  /// The name is empty if there is none, and both are in an earlier release's invitation.
+  std::string start = {}, start_history = {};
 };
 
 /// The key that it asks a certificate for has signed it.

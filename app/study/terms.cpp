@@ -14,6 +14,7 @@
 #include "app/inference/scoring/unit_counts.hpp"
 #include "app/planning/adapter_kind_times.hpp"
 #include "app/planning/adapter_kinds.hpp"
+#include "app/planning/model_forecast.hpp"
 #include "app/planning/run_dependencies.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/suggest.hpp"
@@ -74,6 +75,15 @@ std::string spending_words(const Proposal& proposal,
       collusion_words(*forecast));
 }
 
+std::string start_words(const privacy::ModelHistory& start) {
+  std::string adapter = "an adapter of unknown origin";
+  if (!start.public_runs.empty()) adapter = "the adapter of the run " + start.public_runs.back();
+  if (!start.runs.empty()) adapter = "the adapter of the run " + start.runs.back().run;
+  return fmt::format(
+      "The aggregator may begin with {}, and with no other. The model's epsilon includes it.",
+      adapter);
+}
+
 /// States the model that will result, with all that this hospital and the aggregator depend on.
 std::string model_terms(const StudyOffer& offer, federation::RunNotes& notes,
                         std::size_t hospital) {
@@ -83,16 +93,13 @@ std::string model_terms(const StudyOffer& offer, federation::RunNotes& notes,
   inherited.depend_on(inherited_history(offer.models));
   std::vector<std::string> earlier = inherited.public_runs;
   for (const auto* run : inherited.charged()) earlier.push_back(run->run);
-  const auto statement = planned_statement(notes.config(), inherited);
+  const auto statement =
+      planned_statement(notes.config(), inherited, study_hospitals(notes, hospital));
   std::string words =
       earlier.empty() ? ""
                       : fmt::format("It descends from these runs: {}. ", fmt::join(earlier, ", "));
   words += planned_headline(statement);
-  if (offer.models.empty()) {
-    words +=
-        " If the aggregator continues an earlier adapter, or other hospitals use earlier "
-        "models, those count too; `join` then says so.";
-  }
+  words += " If other hospitals use earlier models, those count too; `join` then says so.";
   std::string text = term("The model:", words);
   for (const auto& one : statement.reservations) text += term("", one.sentence());
   for (const auto& one : statement.further_assumptions) text += term("", one.sentence());
@@ -308,6 +315,8 @@ void add_study_terms(Proposal& proposal) {
   }
   if (const auto read = notes.of(own)) add_patient_terms((*read)->participants.check, terms);
   if (proposal.count) terms.push_back({term("Count first:", first_count_words(*proposal.count))});
+  if (!proposal.offer.start.empty())
+    terms.push_back({term("Start:", start_words(proposal.offer.start))});
   terms.push_back({of_model});
   terms.push_back({outgoing_terms(proposal)});
   terms.push_back({term("What stays:",

@@ -10,6 +10,7 @@
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/agreed_start.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "federation/plan/budget_forecast.hpp"
@@ -94,6 +95,17 @@ Status check_accepted_terms(const IntendedRun& run, const federation::SiteFile& 
                            "the account, the notes, the budget or the settings have changed since; "
                            "review the new figures with `hippocrypt study accept`",
                            spent_text(*consent))};
+}
+
+Status check_accepted_start(const std::filesystem::path& settings_file,
+                            const std::optional<std::filesystem::path>& resumed,
+                            const privacy::ModelHistory& start) {
+  HIPPOCRYPT_TRY(const bool is_accepted,
+                 federation::AgreedStart::accepted(settings_file).allows(start, resumed));
+  if (is_accepted) return {};
+  return Error{Errc::mismatch,
+               "the aggregator starts from an adapter that the accepted terms do not name, so "
+               "their epsilon leaves it out; review the new terms with `hippocrypt study accept`"};
 }
 
 }  // namespace hippocrypt::app

@@ -1,5 +1,5 @@
 #pragma once
-// Holds a hospital's run to the tokenizer and the figures that it has accepted.
+// Holds a hospital's run to the tokenizer, the start and the figures that it has accepted.
 
 #include "app/settings/document.hpp"
 #include "app/training/before_charging.hpp"
@@ -23,5 +23,11 @@ Status check_study_tokenizer(const federation::ModelSource& source);
 /// changed since. Errors: mismatch, io, malformed, unsupported (a newer format).
 Status check_accepted_terms(const IntendedRun& run, const federation::SiteFile& site,
                             RunChannel& channel);
+
+/// Refuses the adapter that the aggregator starts from, unless the accepted terms name it or the
+/// run in `resumed` began with it. Errors: mismatch, those of AgreedStart::allows.
+Status check_accepted_start(const std::filesystem::path& settings_file,
+                            const std::optional<std::filesystem::path>& resumed,
+                            const privacy::ModelHistory& start);
 
 }  // namespace hippocrypt::app

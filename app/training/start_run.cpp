@@ -8,6 +8,7 @@
 #include "app/inference/weights/adapter_prompt.hpp"
 #include "app/patients/recognition.hpp"
 #include "app/planning/inherited_settings.hpp"
+#include "app/planning/model_forecast.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/planning/remaining_run.hpp"
 #include "app/records/runs/invocation.hpp"
@@ -319,6 +320,8 @@ class RunStarter {
     engine.shared_noise = site.hospital.shared_noise;
     engine.report_budget = site.hospital.report_budget;
     engine.inherited = inherited_history(dependencies_.all);
+    engine.stated_hospitals = study_hospitals(*resources_.notes, engine.index);
+    engine.check_start = std::bind_front(check_accepted_start, site.federation, resumed_);
     engine.run = options_.resume;
     engine.may_begin = may_begin_;
     engine.is_short_of_budget = is_short_of_budget_;

@@ -22,8 +22,6 @@
 #include "cli/commands/draft_flags.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
-#include "federation/adapter/adapter_output.hpp"
-#include "federation/adapter/start_adapter.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "privacy/statement/wording.hpp"
 
@@ -33,7 +31,7 @@ namespace {
 struct CoordinatorFlags {
   CoordinatorFolder folder;
   NewStudy study;
-  std::string run, hospital;
+  std::string run, hospital, from_adapter;
   std::vector<std::string> requests;
   unsigned days = 400;
   bool yes = false;
@@ -71,13 +69,23 @@ void report_roster(const federation::FederationConfig& config) {
                      "are known.\n");
 }
 
-void report_total(const federation::FederationConfig& config) {
-  const auto models = federation::initial_dependencies(config, {});
-  const auto statement = planned_statement(
-      config, models ? inherited_history(*models) : privacy::ModelHistory{{}, true});
-  print_advice(wrap_text(
-      without_controls(asked_and_planned(config.evaluation.only ? 0 : config.privacy.epsilon,
-                                         config.evaluation.counting.comes_first, statement))));
+void report_total(const Invited& invited) {
+  const federation::FederationConfig& config = invited.config;
+  std::string text =
+      asked_and_planned(config.evaluation.only ? 0 : config.privacy.epsilon,
+                        config.evaluation.counting.comes_first, invited.model_statement());
+  if (!invited.start.name.empty()) {
+    text =
+        fmt::format("The terms name the adapter of {} as the start. {}", invited.start.name, text);
+  }
+  print_advice(wrap_text(without_controls(text)));
+}
+
+void report_outlook(const LearningAdvice& advice) {
+  // The console shows the notices, and its page has no room for the terminal's table.
+  record_notice(Notice::info("study_advice", advice.summary));
+  if (advice.noise) record_notice(Notice::info("study_advice", advice.noise->prose()));
+  std::cout << advice.text << '\n';
 }
 
 /// `short_budget` takes the place of the advice, which assumes that all rounds are trained.
@@ -90,11 +98,11 @@ void report_invitation(const Invited& invited, const std::optional<Notice>& shor
   }
   if (const auto hidden = app::EvaluationForecast::public_warning(invited.config))
     print_notice(*hidden);
-  report_total(invited.config);
+  report_total(invited);
   if (short_budget) {
     print_notice(*short_budget);
   } else if (const auto advice = learning_advice(invited.config)) {
-    print_advice(advice->text + '\n');
+    report_outlook(*advice);
   }
   std::cout << fmt::format("wrote {}\n  fingerprint {}\n", invited.invitation.string(),
                            invited.fingerprint);
@@ -146,21 +154,21 @@ Status run_study_update(const CoordinatorFlags& flags) {
   HIPPOCRYPT_TRY(const auto settings,
                  next_run_settings(flags.folder, std::move(given), additions, print_notice));
   HIPPOCRYPT_TRY(const Invited invited,
-                 update_study(flags.folder, settings, study.hospitals, WallTime::clock::now()));
+                 update_study(flags.folder, {settings, study.hospitals, flags.from_adapter},
+                              WallTime::clock::now()));
   print_advice(changes_text(invited.changes));
-  const EarlierRuns earlier = earlier_runs_of(flags.folder, invited.config);
-  report_invitation(invited, earlier.short_budget);
-  const bool continues = !earlier.newest.empty() && invited.config.adapter.start.empty();
+  report_invitation(invited, short_budget_warning(flags.folder, invited.config));
+  const bool continues = !invited.start.name.empty();
+  const std::string& start = flags.from_adapter.empty() ? invited.start.name : flags.from_adapter;
   std::cout << fmt::format(
       "next: send the invitation to new parties, or to all if the model has changed\n"
       "      {}{}\n"
       "      ({})\n"
       "      hippocrypt study status{}, and tell the hospitals the fingerprint that it shows\n"
       "      the hospitals then fetch the settings with: hippocrypt study accept\n",
-      aggregator_command(flags.folder),
-      continues ? " --from-adapter " + shell_word(earlier.newest) : "",
-      continues ? "this sends the last model to all hospitals; leave out the flag to start afresh"
-                : "add --from-adapter RUN to continue from the result of an earlier run",
+      aggregator_command(flags.folder), continues ? " --from-adapter " + shell_word(start) : "",
+      continues ? "this sends that model to all hospitals; leave out the flag to start afresh"
+                : "to continue from an earlier run, name it with `study update --from-adapter RUN`",
       coordinator_folder_flag(flags.folder));
   return {};
 }
@@ -250,6 +258,9 @@ void add_study_update(CLI::App& study, int& exit_code) {
       "update", "Change settings or hospitals for a later run, and write a new invitation");
   auto& flags = set_coordinator_work(command, run_study_update, exit_code);
   command.add_option("--run", flags.run, "Name of the next run")->type_name("NAME");
+  command.add_option("--from-adapter", flags.from_adapter,
+                     "Run or adapter folder that the aggregator may start from, or none; default: "
+                     "the last run that trained");
   add_draft_flags(command, flags.study, {"hospitals", "count", "budget", "noise", "cohorts"});
   command.add_option("--epsilon", flags.study.epsilon,
                      "Privacy budget (epsilon) of the next run; default: as before");

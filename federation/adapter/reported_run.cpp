@@ -32,6 +32,7 @@ StatedRun with_reports(StatedRun run, const RunRecord& record,
       hospital.collusion = collusion_in_unit(said.unit);
       hospital.delta = said.delta;
       hospital.steps = said.steps;
+      hospital.is_local = true;  // The other hospitals state the model without these figures.
     }
   }
   return concluded_run(std::move(run));

@@ -116,6 +116,7 @@ std::vector<privacy::Dependency> ReceivedOrigin::dependencies() const {
 }
 
 std::vector<Notice> ReceivedOrigin::news(const FederationConfig& config,
+                                         const std::vector<StatedHospital>& hospitals,
                                          AdapterStatement& told) const {
   std::vector<Notice> notices;
   const AdapterStatement before = told;
@@ -124,7 +125,8 @@ std::vector<Notice> ReceivedOrigin::news(const FederationConfig& config,
   if (told == before) return notices;
   const auto admitted = admit_dependencies(dependencies(), privacy::NotPrivate::accepted);
   notices.insert(notices.end(), admitted->begin(), admitted->end());
-  notices.push_back(Notice::info("composed", planned_headline(planned_statement(config, told))));
+  notices.push_back(
+      Notice::info("composed", planned_headline(planned_statement(config, told, hospitals))));
   return notices;
 }
 

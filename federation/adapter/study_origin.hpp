@@ -56,7 +56,10 @@ struct ReceivedOrigin {
   static Result<ReceivedOrigin> decode(ByteView document);
   std::vector<privacy::Dependency> dependencies() const;
   /// Says what the model will descend from, where that is more than a hospital was `told` so far.
-  std::vector<Notice> news(const FederationConfig& config, AdapterStatement& told) const;
+  /// `hospitals` are passed to planned_statement.
+  std::vector<Notice> news(const FederationConfig& config,
+                           const std::vector<StatedHospital>& hospitals,
+                           AdapterStatement& told) const;
   /// Errors: io.
   Status keep(const std::filesystem::path& run_folder) const;
 };

@@ -15,7 +15,9 @@ class ConsentTest(StudyTest):
     sampling = EVERY_PATIENT
 
     def test_spending_after_the_consent_needs_a_new_one(self) -> None:
-        self.set_up("--budget=20", hospitals=["a"])
+        announced = self.create("--budget=20", hospitals=["a"])
+        terms = self.at("a", *self.acceptance("a"), "--yes", "--set=hospital.report_budget=true")
+        self.approve("a")
         self.write_config("local.toml", {"a": "a.csv"})
         self.at("a", "train", "../local.toml")
         aggregator = self.aggregator()
@@ -25,6 +27,7 @@ class ConsentTest(StudyTest):
             self.assertNotIn("takes its epsilon", refused)
         self.assertIn("You spend", self.at("a", "study", "accept", INVITATION, "--yes"))
         self.train(aggregator, hospitals=["a"])
+        self.assert_stated("heart", 2, announced, terms)  # The model does not descend from the local run.
 
     def test_edited_settings_do_not_lift_the_accepted_epsilon(self) -> None:
         self.set_up("--budget=20", hospitals=["a"])

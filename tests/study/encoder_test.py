@@ -5,7 +5,7 @@ import shutil
 import sys
 import unittest
 
-from parties import HOSPITALS, INVITATION, Process, StudyTest, free_address
+from parties import HOSPITALS, INVITATION, Process, StudyTest, announced_epsilon, free_address
 from program import PROGRAM, SOURCE
 
 ENCODER = SOURCE / "data/encoder"
@@ -55,6 +55,16 @@ class EncoderTest(StudyTest):
         first, second = (json.loads(file.read_text())["hospitals"][0]
                          for file in sorted(self.folder.glob("st-anna/*/*/run.json")))
         self.assertAlmostEqual(second["loss_before"], first["loss_after"], delta=5e-3)
+
+        # Another encoder brings its own tokenizer, and cannot continue the adapters of the first.
+        update = ("study", "update", "--run=third", f"--set=model.path={other}")
+        self.refuses("centre", "trained on a base model that differs", *update, "--from-adapter=second")
+        said = self.at("centre", *update, "--budget=30")
+        self.assertIn("model.tokenizer = ", said)
+        self.assertEqual(announced_epsilon(said), 8)
+        accept = ("study", "accept", INVITATION, "--yes", "--set=hospital.budget=30")
+        self.refuses("st-anna", "cut words differently", *accept)
+        self.assertNotIn("Start:", self.at("st-anna", *accept, "--model", other))
 
 
 if __name__ == "__main__":

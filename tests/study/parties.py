@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import shutil
 import socket
 import sqlite3
@@ -27,6 +28,11 @@ def free_address() -> str:
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         return f"localhost:{free.getsockname()[1]}"
+
+
+def announced_epsilon(said: str) -> float:
+    """Returns the model's epsilon as a command has last forecast it."""
+    return float(re.findall(r"statement will read: Epsilon ([\d.]+)", " ".join(said.split()))[-1])
 
 
 def content_of(file: Path) -> bytes:
@@ -110,6 +116,15 @@ class StudyTest(FrontEndTest):
     def states(self, party: str) -> dict[str, str]:
         status = json.loads(self.at(party, "study", "status", "--json"))
         return {hospital["name"]: hospital["state"] for hospital in status["hospitals"]}
+
+    def assert_stated(self, run: str, parties: int, *forecasts: str) -> None:
+        """Checks that every forecast has the epsilon of each party's statement, rounded up to four decimals."""
+        stated = [json.loads(file.read_text())["epsilon"]
+                  for file in self.folder.glob(f"**/{run}-*/adapter/privacy_statement.json")]
+        self.assertEqual(len(stated), parties)
+        for said in forecasts:
+            for epsilon in stated:
+                self.assertTrue(0 <= announced_epsilon(said) - epsilon <= 1e-4, f"{epsilon} is not as in:\n{said}")
 
     def files_of(self, party: str) -> dict[Path, bytes]:
         return {path: content_of(path) for path in (self.folder / party).rglob("*")

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 from front_end import Terminal
-from parties import EVERY_PATIENT, HOSPITALS, INVITATION, Process, StudyTest, free_address
+from parties import EVERY_PATIENT, HOSPITALS, INVITATION, SMALL, Process, StudyTest, announced_epsilon, free_address
 from program import MODEL, PROGRAM, SOURCE
 
 
@@ -43,11 +43,13 @@ class RunsTest(StudyTest):
         self.assertRegex(aggregator.ends(), r"(?s)loss before training.*loss after round 2: [^\n]* at 3 hospitals"
                                             r".*(loss went from|noise hides the joint score)")
         self.assertEqual(len(list(self.folder.rglob("adapter/result.html"))), 4)
-        self.at("centre", "study", "update", "--run", "outside", "--hospital", "lakeview",
-                "--set", "evaluation.only=true", "--set", "evaluation.split=all")
-        self.assertIn("once on all your patients", self.at("lakeview", *self.acceptance("lakeview"), "--yes"))
+        announced = self.at("centre", "study", "update", "--run", "outside", "--hospital", "lakeview",
+                            "--set", "evaluation.only=true", "--set", "evaluation.split=all")
+        terms = self.at("lakeview", *self.acceptance("lakeview"), "--yes")
+        self.assertRegex(terms, r"(?s)Start: .*the run heart-.*once on all your patients")
         self.approve("lakeview")
         self.train(self.aggregator("--from-adapter", "heart"), hospitals=["lakeview"])
+        self.assert_stated("outside", 2, announced, terms)
         self.assertEqual(len({path.read_bytes() for path in self.folder.rglob("adapter_model.safetensors")}), 1)
         card = next(self.folder.glob("centre/**/outside-*/adapter/README.md")).read_text()
         self.assertIn("training: northgate, riverside, st-anna\n- Hospitals in evaluation: lakeview\n", card)
@@ -93,19 +95,41 @@ class RunsTest(StudyTest):
         again = Process(self, "centre", PROGRAM.with_name("hippocrypt-aggregator"), "aggregator/aggregator.toml")
         self.assertIn("privacy.epsilon is 2.5, but was 2 when", again.ends(2))
         everybody = [*HOSPITALS, "lakeview"]
-        self.at("centre", "study", "update", "--run", "third", "--hospital", *everybody)
+        self.refuses("centre", "keeps its start", "study", "update", "--from-adapter=none")
+        afresh = self.at("centre", "study", "update", "--run=third", "--from-adapter=none", "--hospital", *everybody)
+        self.assertEqual(announced_epsilon(afresh), 2.5)
         self.at("lakeview", *self.acceptance("lakeview"), "--yes")
         self.approve("lakeview")
+        unannounced = Process(self, "centre", PROGRAM.with_name("hippocrypt-aggregator"), "aggregator/aggregator.toml",
+                              "--from-adapter=heart")
+        self.assertIn("study update --from-adapter", unannounced.ends(2))
+        announced = self.at("centre", "study", "update", "--from-adapter=heart")
         aggregator = self.aggregator("--from-adapter", "heart")
+        self.assertIn("the accepted terms do not name", self.join("lakeview").ends(1))
+        terms = self.at("lakeview", "study", "accept", "--yes")
+        planned = self.at("lakeview", "plan", "site.toml", "--first-use", "--no-calibration")
         self.refuses("st-anna", "not the one", "study", "accept", "--fingerprint", shown.split()[-1])
         fingerprint = self.refuses("st-anna", "--fingerprint", "study", "accept").split()[-1]
         self.refuses("st-anna", "budget", "study", "accept", "--yes", "--set", "hospital.budget=2")
         for name in HOSPITALS:
             self.at(name, "study", "accept", "--fingerprint", fingerprint)
         self.train(aggregator, hospitals=everybody)
+        self.assert_stated("third", 5, announced, terms, planned)
         self.assertEqual(self.states("centre"), dict.fromkeys(everybody, "done"))
         first, third = (json.loads(file.read_text()) for file in sorted(self.folder.glob("st-anna/*/*/verdict.json")))
         self.assertEqual(third["before"], first["after"])
+
+    def test_a_run_above_its_limit_is_not_proposed(self) -> None:
+        create = ("study", "create", "heart", "--aggregator=localhost", "--hospital", *HOSPITALS, *SMALL, *self.task,
+                  *self.sampling)
+        self.refuses("centre", "epsilon 3, which exceeds the limit of 2.9 in privacy.budget", *create, "--budget=2.9")
+        self.create("--budget=3")
+        for setting, cause in (("privacy.epsilon=4", "epsilon 4, .*lower privacy.epsilon"),
+                               ("evaluation.epsilon=4", "lower evaluation.epsilon"),
+                               ("hospital.riverside.budget=2", "limit of 2 in hospital.riverside.budget")):
+            self.refuses("centre", cause, "study", "update", "--set", setting)
+        self.refuses("centre", "collude, which exceeds the limit of 3 in privacy.collusion_budget",
+                     "study", "update", "--noise=shared", "--set=privacy.collusion_budget=3")
 
     def test_paths_stay_with_each_party(self) -> None:
         self.set_up("--set", "privacy.ledger_home=/of/the/centre", hospitals=["st-anna"])

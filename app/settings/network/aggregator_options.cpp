@@ -1,5 +1,7 @@
 #include "app/settings/network/aggregator_options.hpp"
 
+#include <fmt/format.h>
+
 #include "actors/processes/study_status.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/network/site_endpoints.hpp"
@@ -10,6 +12,8 @@
 #include "app/settings/site_config.hpp"
 #include "app/settings/written_changes.hpp"
 #include "base/plain_name.hpp"
+#include "base/shell_word.hpp"
+#include "federation/adapter/agreed_start.hpp"
 #include "federation/aggregator/run_journal.hpp"
 #include "federation/common/run_name.hpp"
 
@@ -39,6 +43,21 @@ Status check_written_settings(actors::AggregatorProcessOptions& process, const D
                    "; restore them, or spend the hospitals' privacy budgets again on a run with a "
                    "new name: --run NAME",
                ErrorReason::changed_setting};
+}
+
+/// Refuses an adapter to continue that the study's terms do not name.
+Status check_announced_start(const actors::AggregatorProcessOptions& process,
+                             const std::filesystem::path& settings_file) {
+  const std::string& name = process.run.empty() ? process.config.run.name : process.run;
+  HIPPOCRYPT_TRY(const auto start, federation::read_statement(process.continues));
+  HIPPOCRYPT_TRY(const bool is_announced,
+                 federation::AgreedStart::announced(settings_file)
+                     .allows(start, federation::newest_run_of(process.runs, name)));
+  if (is_announced) return {};
+  return Error{Errc::invalid_config,
+               fmt::format("the study's terms do not name {} as the start, so their epsilon leaves "
+                           "it out; announce it with `hippocrypt study update --from-adapter {}`",
+                           process.continues.string(), shell_word(process.continues.string()))};
 }
 
 }  // namespace
@@ -77,6 +96,7 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
   }
   if (!options.from_adapter.empty()) {
     HIPPOCRYPT_TRY(process.continues, find_adapter(process.runs, options.from_adapter));
+    process.may_continue = check_announced_start(process, site.federation);
   }
   HIPPOCRYPT_TRY_VOID(check_written_settings(process, accepted));
   return process;
