@@ -14,7 +14,8 @@ double entries_within_clip(const EvaluationConfig& settings);
 /// Returns half the width of an interval, for a sum over so many hospitals.
 double count_margin(const EvaluationConfig& settings, std::uint32_t hospitals);
 
-/// Returns the totals and then the entries, as whole numbers from 0; none if nobody has counted.
+/// Returns the totals and then the entries, as whole numbers from 0; none if nobody has counted,
+/// or if the counts are void.
 std::vector<task::Estimate> patient_estimates(const EvaluationResult& result);
 
 /// Returns "good", "partial" or "poor" as `plan` would, or null if there is no basis for that.

@@ -99,6 +99,13 @@ TEST(PatientCountsTest, TheIntervalsHoldTheTrueCountsIn95PercentOfTries) {
   EXPECT_LE(covered.front(), 990) << "The intervals are too wide, or the noise is too small.";
 }
 
+TEST(PatientCountsTest, CountsThatAreVoidHaveNoFigures) {
+  EvaluationResult result = EvaluationResult::of(counting_config());
+  result.history.rounds.push_back({0, {"a"}, 1, std::vector(result.size(), -1e9)});
+  EXPECT_TRUE(result.verdict().contains("void"));
+  EXPECT_TRUE(patient_estimates(result).empty());
+}
+
 TEST(PatientCountsTest, APatientStaysWithinTheClipAndCountsFullyInTheTotals) {
   const FederationConfig config = counting_config();
   const std::vector unit(50, note_with(1, R"({"a":"x","b":"x","c":"x","d":"x","other":"x"})"));

@@ -113,6 +113,8 @@ class SureAnswers(ProgramTest):
             "--label=t,n", "--epsilon=8", "--patients=100", "--rounds=2", "--set=evaluation.epsilon=0.5"))
         self.assertIn("noise hides the joint score", self.log("train", "study.toml"))
         self.assertIn("hidden by noise", (self.folder / "runs/study/adapter/README.md").read_text())
+        for name in ("README.md", "result.html", "evaluation.json"):
+            self.assertNotRegex((self.folder / "runs/study/adapter" / name).read_text(), r'\d % \(|"value"')
 
     def test_the_script_reads_generated_notes_as_the_program_does(self) -> None:
         draw = random.Random(1)

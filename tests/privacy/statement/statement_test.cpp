@@ -5,7 +5,8 @@
 
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/statement/figures.hpp"
-#include "privacy/statement/wording.hpp"
+#include "privacy/statement/public_curve.hpp"
+#include "privacy/statement/release.hpp"
 
 namespace hippocrypt::privacy::statement_test {
 namespace {
@@ -153,6 +154,29 @@ TEST(StatementTest, PublishedScoresCountAndSurviveAMerge) {
   base.append(adapter);
   EXPECT_EQ(base.runs.size(), 2U);
   EXPECT_EQ(base.evaluations.size(), 1U);
+}
+
+TEST(StatementTest, TheHistoryAloneDecidesWhetherAModelMayLeave) {
+  ModelHistory history{{ten_steps_at("a"), ten_steps_at("b")}};
+  EXPECT_EQ(release_of(state_model(history)), Release::yes);
+  history.runs.front().ledger = "run";
+  EXPECT_EQ(release_of(state_model(history)), Release::if_synthetic);
+  for (StatedRun& run : history.runs) run.unit = "note";
+  EXPECT_EQ(release_of(state_model(history)), Release::after_review);
+  EXPECT_THAT(release_passage(state_model(history)).items,
+              ElementsAre(clause("own_ledger").sentence(), clause("unit_is_note").sentence()));
+  history.progress = RunProgress::unfinished;
+  EXPECT_EQ(release_of(state_model(history)), Release::no_model);
+  history.runs.back().noise_multiplier = 0;
+  EXPECT_EQ(release_of(state_model(history)), Release::no);
+}
+
+TEST(StatementTest, ThePublicCurveCountsOnlyTheRoundsThatWereHeld) {
+  const auto curve = public_curve(ten_steps_at("a"), 3, 2);
+  ASSERT_THAT(curve, ElementsAre(Field(&RoundEpsilon::round, 1), Field(&RoundEpsilon::round, 2),
+                                 Field(&RoundEpsilon::round, 3)));
+  for (const auto& [round, epsilon] : curve) EXPECT_NEAR(epsilon, cost_of(2UL * round), 1e-6);
+  EXPECT_TRUE(public_curve(ten_steps_at("a"), 0, 2).empty());
 }
 
 }  // namespace
