@@ -1,7 +1,7 @@
 #include "cli/console/files.hpp"
 
 #include "base/file.hpp"
-#include "base/json_nesting.hpp"
+#include "base/ordered_json.hpp"
 
 namespace hippocrypt::cli {
 
@@ -14,8 +14,8 @@ Status delete_path(const std::filesystem::path& path) {
 
 Json stored_json(const std::filesystem::path& file) {
   const auto text = read_text_file(file, std::size_t{16} << 20);
-  if (!text || is_nested_deeper(*text, 32)) return nullptr;
-  Json value = Json::parse(*text, nullptr, false);
+  if (!text) return nullptr;
+  Json value = parse_ordered_json(*text, 32);
   if (!value.is_object()) return nullptr;
   return value;
 }

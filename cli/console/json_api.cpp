@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/json_nesting.hpp"
+#include "base/ordered_json.hpp"
 #include "base/text.hpp"
 #include "cli/console/child.hpp"
 #include "cli/console/privacy_texts.hpp"
@@ -32,7 +32,7 @@ Result<Json> body_of(net::HttpExchange& exchange) {
     return Status{};
   }));
   if (text.empty()) return Json::object();
-  Json body = is_nested_deeper(text, deepest_nesting) ? Json{} : Json::parse(text, nullptr, false);
+  Json body = parse_ordered_json(text, deepest_nesting);
   if (!body.is_object()) return Error{Errc::malformed, "the request's body is not a JSON object"};
   return body;
 }
@@ -103,7 +103,7 @@ void add_flag(std::vector<std::string>& arguments, const std::string& flag,
 Result<Json> json_of(std::vector<std::string> arguments, const net::HttpExchange& exchange) {
   arguments.insert(std::ranges::find(arguments, "--"), "--json");
   HIPPOCRYPT_TRY(const std::string output, output_of(arguments, exchange));
-  Json value = Json::parse(output, nullptr, false);
+  Json value = parse_ordered_json(output);
   if (value.is_discarded()) return Error{Errc::malformed, "the program has printed no JSON"};
   return value;
 }
@@ -124,7 +124,7 @@ Result<Json> remarks_of(const std::vector<std::string>& arguments,
 Result<Json> ask_worker(const char* work, const Json& request, const net::HttpExchange& exchange) {
   HIPPOCRYPT_TRY(const std::string output,
                  output_of({worker_command, work}, exchange, json_line(request)));
-  Json answer = Json::parse(output, nullptr, false);
+  Json answer = parse_ordered_json(output);
   if (!answer.is_object()) return Error{Errc::io, "the program has printed no JSON"};
   if (answer.contains("error")) {
     return Error{answer.at("code").get<Errc>(), text_in(answer, "error"),

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "base/json_nesting.hpp"
+#include "base/ordered_json.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "clinical/deidentify/moved_spans.hpp"
@@ -30,7 +31,7 @@ Result<Json> parse(std::string_view line) {
   if (is_nested_deeper(line, max_json_depth)) {
     return Error{Errc::malformed, fmt::format("nested more than {} deep", max_json_depth)};
   }
-  Json note = Json::parse(line, nullptr, false);
+  Json note = parse_ordered_json(line, max_json_depth);
   if (!note.is_object()) return Error{Errc::malformed, "not a JSON object"};
   return note;
 }
@@ -249,9 +250,9 @@ struct LineTexts {
 bool has_quoted_facts(const Json& note) {
   const auto prompt = note.find("prompt"), completion = note.find("completion");
   if (prompt == note.end() || completion == note.end() || !prompt->is_string() ||
-      !completion->is_string() || is_nested_deeper(completion->get_ref<const std::string&>(), 2))
+      !completion->is_string())
     return false;
-  const Json facts = Json::parse(completion->get_ref<const std::string&>(), nullptr, false);
+  const Json facts = parse_ordered_json(completion->get_ref<const std::string&>(), 2);
   const auto is_quoted = [text = lower(prompt->get_ref<const std::string&>())](const Json& value) {
     return value.is_string() &&
            text.find(lower(value.get_ref<const std::string&>())) != std::string::npos;

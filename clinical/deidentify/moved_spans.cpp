@@ -4,7 +4,7 @@
 #include <map>
 
 #include "base/characters.hpp"
-#include "base/json_nesting.hpp"
+#include "base/ordered_json.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -30,8 +30,8 @@ using MaskedValues = std::map<std::pair<std::string, std::string>, std::vector<S
 
 void restate_facts(const SpanJson& before, const MaskedValues& values, SpanJson& note) {
   const SpanJson completion = before.value("completion", SpanJson{});
-  if (!completion.is_string() || is_nested_deeper(completion.get<std::string>(), 2)) return;
-  SpanJson facts = SpanJson::parse(completion.get<std::string>(), nullptr, false);
+  if (!completion.is_string()) return;
+  SpanJson facts = parse_ordered_json(completion.get<std::string>(), 2);
   if (!facts.is_object()) return;
   for (const auto& [kind, list] : facts.items()) {
     for (const SpanJson& value : std::exchange(list, SpanJson::array())) {

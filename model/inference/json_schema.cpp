@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/file.hpp"
+#include "base/ordered_json.hpp"
 #include "model/files/json.hpp"
 #include "model/inference/schema/value_check.hpp"
 
@@ -286,7 +287,7 @@ Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string&
     return Error{Errc::limit_exceeded, source + ": the schema is too large; the limit is 1 MiB"};
   }
   HIPPOCRYPT_TRY_VOID(parse_json(schema, source));  // for its limits; it forgets the keys' order
-  Result<ByteAutomaton> automaton = schemas::compile(schemas::Value::parse(schema));
+  Result<ByteAutomaton> automaton = schemas::compile(parse_ordered_json(schema, max_json_depth));
   if (!automaton) return automaton.error().with_detail(source + ": " + automaton.error().detail);
   return automaton;
 }

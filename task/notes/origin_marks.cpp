@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/base64.hpp"
+#include "base/ordered_json.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::notes {
@@ -46,7 +47,7 @@ std::string joined_marks(const OriginMarks& marks) { return fmt::to_string(fmt::
 
 std::string with_origin_marks(std::string object, const OriginMarks& marks) {
   if (marks.empty()) return object;
-  auto value = nlohmann::ordered_json::parse(object);
+  auto value = parse_ordered_json(object);
   OriginMarks all = marks;
   if (value.contains(origin_field)) find_origin_marks(value[origin_field].dump(), all);
   value[origin_field] = joined_marks(all);

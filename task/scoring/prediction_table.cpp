@@ -5,6 +5,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "base/ordered_json.hpp"
 #include "base/text.hpp"
 #include "base/text_table.hpp"
 #include "base/trim.hpp"
@@ -38,8 +39,6 @@ std::string json_cell_text(const nlohmann::ordered_json& value) {
 
 Status read_json_predictions(notes::TextFile& file, PredictionTable& table) {
   notes::LineReader lines{file};
-  // Deeper values are dropped while they are parsed, since copying them would recurse.
-  const auto is_shallow = [](int depth, auto /*event*/, auto& /*value*/) { return depth <= 2; };
   for (;;) {
     HIPPOCRYPT_TRY(const bool has_line, lines.next());
     if (!has_line) return {};
@@ -48,8 +47,7 @@ Status read_json_predictions(notes::TextFile& file, PredictionTable& table) {
     const std::string_view line =
         lines.line().substr(0, lines.line().find_last_not_of(of_list) + 1);
     if (line.empty()) continue;
-    const auto object = nlohmann::ordered_json::parse(line.substr(line.find_first_not_of(of_list)),
-                                                      is_shallow, false);
+    const auto object = parse_ordered_json(line.substr(line.find_first_not_of(of_list)));
     if (!object.is_object()) {
       return Error{Errc::malformed, fmt::format("line {} is not a JSON object", lines.number())};
     }
