@@ -27,7 +27,13 @@ namespace {
 
 /// Numbers as they are, so that what is wrong with one is said; other answers as text.
 std::string toml_number(const std::string& answer) {
-  return answer.find_first_of("+-0123456789") == 0 ? answer : toml_string(answer);
+  const bool is_number = answer.find_first_of("+-0123456789") == 0 && is_toml_value(answer);
+  return is_number ? answer : toml_string(answer);
+}
+
+std::string run_name_of_file(const std::filesystem::path& file) {
+  const std::string name = hyphenated(file.stem().string());
+  return is_plain_name(name) ? name : plain_name_of(name);
 }
 
 /// A path as the file in `folder` has to name it.
@@ -205,10 +211,9 @@ std::string draft_text(const DraftOptions& options, const std::vector<NotesSourc
                        const std::vector<HospitalName>& names) {
   const std::filesystem::path output{options.output};
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
-  const std::string name =
-      options.setting("run.name").empty()
-          ? fmt::format("name = {}\n", toml_string(plain_name_of(output.stem().string())))
-          : "";
+  const std::string name = options.setting("run.name").empty()
+                               ? fmt::format("name = {}\n", toml_string(run_name_of_file(output)))
+                               : "";
   const std::string rounds =
       options.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(options.rounds));
   // A long list would hide the sections below it.

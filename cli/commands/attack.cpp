@@ -50,7 +50,7 @@ void add_attack(CLI::App& app, int& exit_code) {
                 "Mean number of substitutes per token ID in the homophonic variant")
       ->check(CLI::Range(std::size_t{1}, std::size_t{16}));
   add_defaulted(command, "--max-notes", flags.max_notes, "Maximum number of notes to attack")
-      ->check(CLI::PositiveNumber);
+      ->check(positive_number());
   add_defaulted(command, "--known-notes", flags.known_notes,
                 "Number of attacked notes whose plaintext the attacker knows");
   add_defaulted(command, "--iterations", flags.iterations,

@@ -299,10 +299,10 @@ void add_generate(CLI::App& app, int& exit_code) {
       ->check(CLI::IsMember({"on", "off"}));
   add_defaulted(command, "--context", flags.start.context,
                 "Maximum length of a whole chat, in tokens")
-      ->check(CLI::PositiveNumber);
+      ->check(positive_number());
   add_defaulted(command, "--max-tokens", flags.options.max_tokens,
                 "Maximum number of tokens to generate")
-      ->check(CLI::PositiveNumber);
+      ->check(positive_number());
   add_writing_flags(command, flags.request);
   add_defaulted(command, "--batch", flags.options.sequences,
                 "Sequences to generate as one batch; a table takes 32, or 128 with a blind server, "

@@ -230,7 +230,7 @@ void add_provision(CLI::App& app, int& exit_code) {
   add_authority(*part, *flags);
   part->add_option("--days", flags->days,
                    "Validity of the certificate in days; default: as long as the authority")
-      ->check(CLI::PositiveNumber);
+      ->check(positive_number());
   part->add_option("-o,--output,--out", flags->out,
                    "Certificate file to write; default: NAME.crt beside the request");
   add_required(*part, "request", flags->target, "Certificate request (NAME.csr)");

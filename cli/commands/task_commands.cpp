@@ -28,7 +28,7 @@ void add_classification_flags(CLI::App& command, task::TaskConfig& flags) {
   command
       .add_option("--window", flags.window,
                   "Tokens read at once; default: the adapter's or encoder's")
-      ->check(CLI::PositiveNumber);
+      ->check(positive_number());
 }
 
 void add_term_flags(CLI::App& command, std::vector<std::string>& lists,
@@ -104,7 +104,7 @@ void add_eval_generation(CLI::App& eval, int& exit_code) {
   command
       .add_option("--max-tokens", options.request.flags.max_answer_tokens,
                   "Maximum number of tokens of an answer; default: the adapter's, or 256")
-      ->check(CLI::PositiveNumber);
+      ->check(positive_number());
   add_term_flags(command, options.model.terms, options.model.skipped_terms,
                  "List of findings that are counted as right, missed, negated or invented");
   command.get_option("--skip-term")->needs("--terms");
@@ -197,7 +197,7 @@ void add_extract(CLI::App& app, int& exit_code) {
   command
       .add_option("--window", flags.request.flags.window,
                   "Tokens of a note per prompt; default: the adapter's or encoder's")
-      ->check(CLI::PositiveNumber);
+      ->check(positive_number());
   add_mention_flags(command, flags.model);
   add_table_flags(command, flags.table);
   command.footer(

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "app/common/shipped_files.hpp"
+#include "base/ordered_json.hpp"
 #include "cli/commands/decoding_flags.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/task_commands.hpp"
@@ -19,7 +20,7 @@ Status answer_python(const PythonFlags& flags) {
   PythonRequests requests{flags};
   for (std::string line; std::cout && std::getline(std::cin, line);) {
     // The parser's own error would quote a note.
-    const ordered_json answer = requests.answer(ordered_json::parse(line, nullptr, false));
+    const ordered_json answer = requests.answer(parse_ordered_json(line));
     std::cout << answer.dump(-1, ' ', false, ordered_json::error_handler_t::replace) << std::endl;
   }
   return {};
@@ -42,8 +43,8 @@ int run_python_worker(int argc, const char* const* argv) {
   command.add_option("--template", request.flags.prompt_template, help);
   command.add_option("--instruction", request.flags.instruction, help);
   command.add_option("--max-tokens", request.flags.max_answer_tokens, help)
-      ->check(CLI::PositiveNumber);
-  command.add_option("--window", request.flags.window, help)->check(CLI::PositiveNumber);
+      ->check(positive_number());
+  command.add_option("--window", request.flags.window, help)->check(positive_number());
   command.add_option("--threshold", request.threshold, help)->check(CLI::Range(0.0, 1.0));
   command.add_flag("--free", request.is_free, help);
   request.batch = 0;

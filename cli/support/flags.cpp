@@ -26,6 +26,13 @@ void add_choice(CLI::App& command, const char* name, std::string& value, const c
   add_defaulted(command, name, value, help)->check(CLI::IsMember(words));
 }
 
+CLI::Validator positive_number() {
+  const auto complaint = [](const std::string& value) {
+    return CLI::PositiveNumber(value).empty() ? "" : "must be a number above 0, not " + value;
+  };
+  return {complaint, CLI::PositiveNumber.get_description()};
+}
+
 void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port) {
   command.add_option(
       "--metrics-port", port,

@@ -54,6 +54,9 @@ CLI::Option* add_repeatable(CLI::App& command, const char* name, std::vector<Val
   return command.add_option(name, values, help)->allow_extra_args(false);
 }
 
+/// Takes the place of CLI::PositiveNumber, whose message prints the largest double in full.
+CLI::Validator positive_number();
+
 void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port);
 
 /// --backend, for commands that read a federation's file.
