@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cmath>
+
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
 #include "app/planning/head_plan.hpp"
@@ -78,8 +81,15 @@ nlohmann::ordered_json efforts_json(const RunPlan& plan) {
   return efforts;
 }
 
-nlohmann::ordered_json advice_json(const RunPlan& plan) {
-  const auto& advice = plan.advice;
+std::optional<LearningAdvice> advice_for_notes(const RunPlan& plan) {
+  const federation::PrivacyConfig& privacy = plan.config.privacy;
+  if (!plan.advice || plan.command == PlannedFor::join) return std::nullopt;
+  const double found = std::max(1.0, std::round(plan.work.units / privacy.sampling_rate));
+  if (found >= static_cast<double>(privacy.patients) / 2) return std::nullopt;
+  return learning_advice(plan.config, static_cast<std::uint32_t>(found));
+}
+
+nlohmann::ordered_json advice_json(const std::optional<LearningAdvice>& advice) {
   if (!advice) return nullptr;
   return {{"outlook", to_string(advice->outlook)},
           {"text", advice->summary},

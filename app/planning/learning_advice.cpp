@@ -83,7 +83,8 @@ std::string home_advice(const FederationConfig& config) {
                         : "A hospital whose notes are unlike the others' gains less.");
 }
 
-std::string advice_summary(const FederationConfig& config, LearningOutlook outlook) {
+std::string advice_summary(const FederationConfig& config, LearningOutlook outlook,
+                           bool counts_notes) {
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
   if (steps < least_steps_to_learn) {
     return fmt::format(
@@ -93,11 +94,19 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
   }
   const bool is_of_form = type_of(config.task).has_free_answers && outlook != LearningOutlook::poor;
   std::string text = is_of_form ? expectation_of_answers(outlook) : expectation(outlook);
+  if (counts_notes) {
+    text += fmt::format(
+        " This forecast counts the {} patients that a hospital's notes give to training, who are "
+        "far fewer than declared, so keep it in the hospital.",
+        config.privacy.patients);
+  }
   if (outlook != LearningOutlook::poor) {
     text += fmt::format(
-        "\nThat assumes {}nearly as many patients as declared (privacy.patients)."
+        "\nThat assumes {}{}."
         "\nThis forecast is based on {}; other tasks can need more patients or effort.",
-        noise_limits(config).assumption, noise_limits(config).basis);
+        noise_limits(config).assumption,
+        counts_notes ? "these patients" : "nearly as many patients as declared (privacy.patients)",
+        noise_limits(config).basis);
   }
   text += home_advice(config);
   if (outlook != LearningOutlook::good) text += remedies(config);
@@ -106,14 +115,18 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
 
 }  // namespace
 
-std::optional<LearningAdvice> learning_advice(const FederationConfig& config) {
+std::optional<LearningAdvice> learning_advice(const FederationConfig& config,
+                                              std::optional<std::uint32_t> found_patients) {
   if (config.evaluation.only || config.training.recipe == 0 ||
       !federation::is_private(config.privacy))
     return std::nullopt;
+  // The sampling rate and the noise stay, so that fewer patients give smaller batches.
+  FederationConfig judged = config;
+  if (found_patients) judged.privacy.patients = *found_patients;
   LearningAdvice advice;
-  advice.outlook = learning_outlook(config);
-  advice.text = advice.summary = advice_summary(config, advice.outlook);
-  advice.noise = noise_advice(config);
+  advice.outlook = learning_outlook(judged);
+  advice.text = advice.summary = advice_summary(judged, advice.outlook, found_patients.has_value());
+  advice.noise = noise_advice(judged);
   if (advice.noise) advice.text += "\n\n" + advice.noise->text();
   return advice;
 }

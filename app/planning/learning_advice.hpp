@@ -1,6 +1,7 @@
 #pragma once
 // Says what to expect of a run, and what would help it most.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -18,6 +19,8 @@ struct LearningAdvice {
 };
 
 /// Returns nothing for a run without noise or without the recipe, of which nothing was measured.
-std::optional<LearningAdvice> learning_advice(const federation::FederationConfig& config);
+/// With `found_patients`, it judges by that number instead of privacy.patients, and is not public.
+std::optional<LearningAdvice> learning_advice(const federation::FederationConfig& config,
+                                              std::optional<std::uint32_t> found_patients = {});
 
 }  // namespace hippocrypt::app

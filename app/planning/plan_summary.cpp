@@ -6,6 +6,7 @@
 
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
+#include "app/planning/effort_table.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/text_table.hpp"
 #include "federation/common/training_size.hpp"
@@ -90,8 +91,12 @@ std::string plan_summary(const RunPlan& plan) {
     text += plan_entry("patients:", partition.sentence());
   if (const std::string training = training_sentence(plan); !training.empty())
     text += plan_entry("training:", training);
-  if (plan.advice)
-    text += plan_entry("outlook:", plan.advice->summary.substr(0, plan.advice->summary.find('\n')));
+  if (plan.advice) {
+    const auto found = advice_for_notes(plan);
+    const bool differs = found && found->outlook != plan.advice->outlook;
+    const std::string& outlook = differs ? found->summary : plan.advice->summary;
+    text += plan_entry("outlook:", outlook.substr(0, outlook.find('\n')));
+  }
   text += privacy_forecast(plan);
   text += plan_entry(
       "time:", plan.calibration ? "About " + duration_text(plan.run_seconds()) + " on this machine."

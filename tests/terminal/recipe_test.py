@@ -105,8 +105,10 @@ class Recipe(ProgramTest):
         self.assertIn("unlikely to learn", said)
         self.assertIn("More patients", said)
         self.assertIn(self.plan()["advice"]["text"], said)
-        outlooks = [self.plan(f"privacy.patients={count}")["advice"]["outlook"] for count in (30, 250, 5000)]
-        self.assertEqual(outlooks, ["poor", "partial", "good"])
+        few, some, many = (self.plan(f"privacy.patients={count}") for count in (30, 250, 5000))
+        self.assertEqual([one["advice"]["outlook"] for one in (few, some, many)], ["poor", "partial", "good"])
+        self.assertIsNone(few["advice_for_notes"])
+        self.assertNotEqual(many["advice_for_notes"]["outlook"], "good")
         self.assertEqual(self.plan(f"hospital.0.notes={NOTES[1]}")["advice"], self.plan()["advice"])
 
     def test_the_learning_rate_follows_the_weights_also_where_a_party_lacks_them(self) -> None:
