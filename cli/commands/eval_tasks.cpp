@@ -54,6 +54,8 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   if (!options.model.assertion.empty() || !options.model.links.empty() ||
       !options.model.terms.empty() || !options.model.skipped_terms.empty())
     return {};
+  if (options.model.adapter.empty() && !options.skips_base)
+    HIPPOCRYPT_TRY_VOID(save_missing_verdict(plan.results_file.parent_path(), result));
   std::ostringstream stored;
   print_json(stored, result.json);
   return write_file_atomically(plan.results_file, as_bytes(stored.str()), Readers::owner);

@@ -104,8 +104,9 @@ void arrange_scored_models(const EvaluationPlan& plan, std::span<const task::Sco
 }
 
 /// `start` is a place in input.models. An untrained head has none, since beating it proves nothing.
-void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task::ReportInput& input,
-                 std::optional<std::size_t> start, task::Report& out) {
+Verdict add_verdict(const task::Task& task, const EvaluationPlan& plan,
+                    const task::ReportInput& input, std::optional<std::size_t> start,
+                    task::Report& out) {
   const task::ScoredModel& model = input.models[input.detailed];
   const bool is_measured = !out.measures.empty();
   task::JudgedScores scores{
@@ -122,6 +123,14 @@ void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task:
   out.json["helped"] = verdict.outcome == task::TrainingOutcome::helped;
   out.json["verdict"] = verdict.sentence();
   out.text += verdict.sentence() + '\n';
+  return {.outcome = outcome_name(verdict.outcome),
+          .measure = scores.model.name,
+          .before = scores.start ? scores.start->value : scores.model.chance,
+          .after = scores.model.value,
+          .notes = scores.model.notes,
+          .sentence = verdict.sentence(),
+          .evaluation = model.request.task.type,
+          .compared_with = start ? input.models[*start].name : ""};
 }
 
 /// Where the adapter's own training notes are unknown, those of the scored files stand in.
@@ -207,12 +216,13 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   if (out.json.contains("fields")) {
     for (auto& field : out.json["fields"]) arrange_scored_models(plan, input.models, field);
   }
+  std::optional<Verdict> verdict;
   if (input.detailed > 0) {
     const bool is_new = plan.start.adapter.empty();
     const std::size_t start = is_new ? 0 : input.models.size() - 1;
     add_answers_before(compared_answers(input.models[start]), examples);
-    add_verdict(task, plan, input,
-                is_new && has_untrained_head ? std::nullopt : std::optional{start}, out);
+    verdict = add_verdict(task, plan, input,
+                          is_new && has_untrained_head ? std::nullopt : std::optional{start}, out);
   }
   count_seen_inputs(plan, input.detailed, progress, out.json);
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
@@ -225,7 +235,13 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     out.json["rows_of_other_notes"] = input.table->other_rows;
     out.remark(input.table->other_rows, "rows of the table are about notes that are not scored");
   }
-  return Evaluation{std::move(out), std::move(input.models), std::move(examples)};
+  return Evaluation{std::move(out), std::move(input.models), std::move(examples),
+                    std::move(verdict)};
+}
+
+Status save_missing_verdict(const std::filesystem::path& run_folder, const Evaluation& evaluation) {
+  if (!evaluation.verdict || is_there(run_folder / verdict_file)) return {};
+  return save_verdict(run_folder, *evaluation.verdict);
 }
 
 Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& session,

@@ -14,6 +14,7 @@
 #include "app/inference/scoring/starting_model.hpp"
 #include "app/inference/session/model_session.hpp"
 #include "app/records/runs/model_examples.hpp"
+#include "app/records/runs/verdict.hpp"
 #include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app {
@@ -54,7 +55,12 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options);
 struct Evaluation : task::Report {
   std::vector<task::ScoredModel> models;  ///< point into the plan's notes
   ModelExamples examples = {};            ///< of the first adapter
+  std::optional<Verdict> verdict = {};    ///< on the first adapter
 };
+
+/// Gives a run without a verdict, such as one that `finish` has ended, that of an evaluation of its
+/// own model on its held-out notes. Errors: io.
+Status save_missing_verdict(const std::filesystem::path& run_folder, const Evaluation& evaluation);
 
 using OpenSession = std::function<Result<std::unique_ptr<ModelSession>>(const ModelOptions&)>;
 

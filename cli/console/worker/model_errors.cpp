@@ -51,6 +51,10 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
     return ModelSession::open(model, interrupt_flag(), ModelUse::task);
   };
   HIPPOCRYPT_TRY(Evaluation found, app::evaluate(options, plan, open, progress, interrupt_flag()));
+  if (source.is_null()) {
+    HIPPOCRYPT_TRY_VOID(save_examples(plan.scored.run, found.examples));
+    HIPPOCRYPT_TRY_VOID(save_missing_verdict(plan.scored.run, found));
+  }
   found.json["errors"] = found.examples.totals;
   for (const app::ComparedAnswer& one : found.examples.answers)
     found.json["answers"].push_back({one.input, one.reference, one.before, one.after});
