@@ -46,30 +46,37 @@ std::set<std::filesystem::path> earlier_folders(const IntendedRun& run,
 
 }  // namespace
 
-Status check_not_interrupted(const IntendedRun& run, const std::optional<WrittenSettings>& written,
-                             const std::filesystem::path& runs) {
-  if (run.resumed || run.is_joining || !written ||
-      run.config.privacy.ledger != federation::LedgerPlace::dataset)
-    return {};
+std::optional<std::filesystem::path> find_interrupted(const IntendedRun& run,
+                                                      const WrittenSettings& written,
+                                                      const std::filesystem::path& runs) {
+  if (run.config.privacy.ledger != federation::LedgerPlace::dataset) return std::nullopt;
   for (const std::filesystem::path& folder : earlier_folders(run, runs)) {
     const auto record = federation::load_run_record(folder);
     if (!record || !record->adapter.empty() || federation::is_claimed(folder)) continue;
     const auto began = WrittenSettings::load(folder);
     const auto has_charged = [&](auto one) { return has_charged_for_same_notes(run, one, folder); };
-    if (!began || !*began || written->changes_since(**began) ||
+    if (!began || !*began || written.changes_since(**began) ||
         !std::ranges::any_of(run.hospitals, has_charged))
       continue;
-    const bool was_training = is_there(folder / "checkpoints");
-    return Error{Errc::mismatch,
-                 fmt::format("this run has stopped before, and starting again would spend its "
-                             "budget twice, so nothing is charged; continue it with {0}--resume "
-                             "{1}`, or first end it with `hippocrypt finish {1}`",
-                             !was_training     ? "`hippocrypt simulate "
-                             : run.is_training ? "the same command and `"
-                                               : "`hippocrypt train CONFIG ",
-                             shell_word(folder.string()))};
+    return folder;
   }
-  return {};
+  return std::nullopt;
+}
+
+Status check_not_interrupted(const IntendedRun& run, const std::optional<WrittenSettings>& written,
+                             const std::filesystem::path& runs) {
+  if (run.resumed || run.is_joining || !written) return {};
+  const auto folder = find_interrupted(run, *written, runs);
+  if (!folder) return {};
+  const bool was_training = is_there(*folder / "checkpoints");
+  return Error{Errc::mismatch,
+               fmt::format("this run has stopped before, and starting again would spend its "
+                           "budget twice, so nothing is charged; continue it with {0}--resume "
+                           "{1}`, or first end it with `hippocrypt finish {1}`",
+                           !was_training     ? "`hippocrypt simulate "
+                           : run.is_training ? "the same command and `"
+                                             : "`hippocrypt train CONFIG ",
+                           shell_word(folder->string()))};
 }
 
 }  // namespace hippocrypt::app

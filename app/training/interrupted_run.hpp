@@ -6,9 +6,13 @@
 
 namespace hippocrypt::app {
 
-/// Refuses a new run if a stopped one of any name has the same settings and notes, and has charged
-/// a privacy account. It may be in `runs`, or wherever the ledger home has recorded it. Errors:
-/// mismatch.
+/// Returns the folder of a stopped run of any name that has the same settings and notes, and has
+/// charged a privacy account. It may be in `runs`, or wherever the ledger home has recorded it.
+std::optional<std::filesystem::path> find_interrupted(const IntendedRun& run,
+                                                      const WrittenSettings& written,
+                                                      const std::filesystem::path& runs);
+
+/// Refuses a new run for which there is such a stopped one. Errors: mismatch.
 Status check_not_interrupted(const IntendedRun& run, const std::optional<WrittenSettings>& written,
                              const std::filesystem::path& runs);
 

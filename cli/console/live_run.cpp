@@ -51,6 +51,7 @@ void LiveRun::take(const metrics::RunStart& event) {
   round_ = event.first_round;
   steps_.clear();
   cause_.clear();
+  stopped_budgets_.reset();
 }
 
 void LiveRun::take(const metrics::Step& event) {
@@ -157,7 +158,7 @@ void LiveRun::add_stopped_charges(federation::RunRecord& record) {
   if (record.status == federation::RunStatus::finished || federation::is_claimed(folder_))
     return stopped_budgets_.reset();
   if (!stopped_budgets_) {
-    auto budgets = app::read_budgets(folder_, record, {.most_pld_rows = 1});
+    auto budgets = app::read_budgets(folder_, record);
     stopped_budgets_ = budgets ? std::move(*budgets) : std::vector<app::HospitalBudget>{};
   }
   for (federation::HospitalRecord& entry : record.hospitals) {
@@ -172,11 +173,11 @@ Result<Json> LiveRun::look() {
   const std::lock_guard lock{mutex_};
   // The record first: what it says has ended has written its last line.
   HIPPOCRYPT_TRY(auto record, federation::load_run_record(folder_));
-  add_stopped_charges(record);
   metrics_.news([this](const metrics::Event& news) {
     attendance_.add(news);
     std::visit([this](const auto& event) { take(event); }, news);
   });
+  add_stopped_charges(record);
   const bool runs = record.status == federation::RunStatus::running;
   const std::uint32_t rounds = std::max(record.rounds, completed_);
   const Json outcome = run_outcome(folder_);

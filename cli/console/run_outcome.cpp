@@ -1,21 +1,28 @@
 #include "cli/console/run_outcome.hpp"
 
+#include <fmt/format.h>
+
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/own_model.hpp"
 #include "app/records/runs/verdict.hpp"
 #include "base/file.hpp"
+#include "base/sha256.hpp"
+#include "base/utf8.hpp"
 #include "cli/console/files.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/client/state/first_adapter.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 Json study_result_in(const std::filesystem::path& adapter) {
-  const Json evaluation = stored_json(adapter / "evaluation.json");
-  if (evaluation.is_null()) return nullptr;
+  const auto loaded = federation::load_evaluation(adapter);
+  const auto result = loaded ? *loaded : std::nullopt;
+  if (!result) return nullptr;
+  const Json evaluation = federation::evaluation_json(*result);
   return {{"sentence", text_in(evaluation, "sentence")},
           {"measure", text_in(evaluation, "measure")},
           {"is_hidden", is_set(evaluation, "is_hidden")},
@@ -33,7 +40,33 @@ Json shown_verdict(const std::filesystem::path& folder, const app::Verdict& verd
   return json;
 }
 
+void add_written_settings(const toml::node& node, const std::string& key, Json& settings) {
+  constexpr std::size_t most_bytes = 200;
+  const std::string prefix = key.empty() ? "" : key + '.';
+  if (const toml::table* table = node.as_table()) {
+    for (const auto& [name, value] : *table)
+      add_written_settings(value, prefix + std::string{name.str()}, settings);
+  } else if (node.is_array_of_tables()) {
+    const toml::array& sections = *node.as_array();
+    for (std::size_t i = 0; i < sections.size(); ++i)
+      add_written_settings(sections[i], prefix + std::to_string(i), settings);
+  } else {
+    const std::string text = node.is_string() ? node.as_string()->get() : app::printed_toml(node);
+    settings[key] = text.size() <= most_bytes ? text
+                                              : fmt::format("{} ({:.8})", shown(text, most_bytes),
+                                                            to_hex(sha256(as_bytes(text))));
+  }
+}
+
 }  // namespace
+
+Json written_settings_json(const std::filesystem::path& folder) {
+  Json settings = Json::object();
+  if (const auto document = app::document_of_run(folder))
+    add_written_settings(document->root(), "", settings);
+  settings.erase("run.name");
+  return settings;
+}
 
 std::string task_of_run(const std::filesystem::path& folder) {
   return text_in(field_in(stored_json(folder / "adapter/adapter_record.json"), "task"), "type");
@@ -66,6 +99,8 @@ Json run_outcome(const std::filesystem::path& folder) {
       {"planned_epsilon", field_in(stated, "epsilon")},
       {"model_epsilon", field_in(stated, "epsilon")},
       {"privacy_headline", text_in(stated, "headline")},
+      {"may_leave", text_in(stated, "may_leave")},
+      {"may_leave_text", text_in(stated, "may_leave_text")},
       {"privacy_figure", model ? short_headline(*model) : ""},
       {"privacy_warnings", clause_texts(model ? model->reservations : privacy::Clauses{})}};
 

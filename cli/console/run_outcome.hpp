@@ -23,6 +23,10 @@ bool run_has_assertions(const std::filesystem::path& folder);
 /// before, after}.
 Json run_outcome(const std::filesystem::path& folder);
 
+/// Returns what the run's configuration says by dotted keys, which includes its notes, its model
+/// and its limits. A long value is cut, and ends in its hash.
+Json written_settings_json(const std::filesystem::path& folder);
+
 /// Remembers what each run was trained on, because loading its settings is slow. Thread-safe.
 class RunInputs {
  public:

@@ -1,22 +1,22 @@
 // A new training: notes, a configuration and what it will cost.
 
-#include <set>
 #include <string>
 
-#include "app/common/shipped_files.hpp"
 #include "app/planning/epsilon_curve.hpp"
-#include "app/settings/toml_parser.hpp"
-#include "base/file.hpp"
+#include "app/training/interrupted_run.hpp"
+#include "base/plain_name.hpp"
 #include "cli/console/account_notices.hpp"
 #include "cli/console/draft_requests.hpp"
+#include "cli/console/drafts.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/privacy_texts.hpp"
 #include "cli/console/routes.hpp"
-#include "cli/console/uploads.hpp"
 #include "cli/support/app_names.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/known_notes.hpp"
 #include "federation/common/federation_config.hpp"
+#include "federation/common/settings/row.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -42,65 +42,63 @@ Result<federation::FederationConfig> runnable_config(const std::string& file, co
   return config;
 }
 
-Result<Json> plan_of_request(const net::HttpCall& call, const Json& body,
-                             const AllowedPaths& paths) {
-  const std::string file = own_or_example(text_in(body, "config"));
+Result<Json> plan_of_file(const net::HttpCall& call, const std::string& file,
+                          const AllowedPaths& paths) {
   if (paths.confines(file)) HIPPOCRYPT_TRY_VOID(paths.load(file));
   return json_of({"plan", file}, call.exchange);
 }
 
-/// Configurations that the wizard has written and nobody has started yet.
-class Drafts {
- public:
-  /// The configuration that follows from the answers, and what it costs but for the time. An
-  /// earlier draft is replaced. Errors: those of init and plan.
-  Result<Json> write(const net::HttpCall& call, const Json& body, const Workplace& workplace) {
-    const AllowedPaths& paths = workplace.paths();
-    HIPPOCRYPT_TRY(auto arguments, draft_flags_of(body, workplace, false));
-    const std::string file = reserve(text_in(body, "name"), text_in(body, "replaces"));
-    arguments.insert(arguments.begin(), {"init", "--output=" + file});
-    HIPPOCRYPT_TRY(Json draft, remarks_of(arguments, call.exchange, "task", "task_summary"));
-    const auto config = runnable_config(file, body, paths);
-    if (!config) {
-      std::error_code ignored;
-      std::filesystem::remove(file, ignored);
-      return config.error();
-    }
-    HIPPOCRYPT_TRY(draft["toml"], read_text_file(file, max_config_bytes));
-    // Nothing is charged, and the time is measured when it is asked for.
-    HIPPOCRYPT_TRY(draft["plan"], json_of({"plan", file, "--no-calibration"}, call.exchange));
-    draft["file"] = file;
-    draft["claim"] = planned_claim(draft["plan"], to_string(config->privacy.unit));
-    draft["curve"] = epsilon_curve(*config);
-    return draft;
-  }
-  void keep(const std::string& file) {
-    const std::lock_guard lock{mutex_};
-    files_.erase(file);
-  }
+/// Returns the stopped run that this one would repeat, by its folder if the console does not show
+/// it. It is empty if there is none.
+Result<std::string> repeated_run(const std::string& file,
+                                 const federation::FederationConfig& config,
+                                 const Workplace& workplace) {
+  HIPPOCRYPT_TRY(const auto written, app::WrittenSettings::read(file, {}));
+  federation::RunNotes notes{config};
+  const auto folder =
+      app::find_interrupted({config, notes, config.all_hospitals(), {}}, written, workplace.runs());
+  if (!folder) return std::string{};
+  const auto shown = workplace.folder_of(folder->filename().string());
+  return shown && *shown == *folder ? folder->filename().string() : folder->string();
+}
 
- private:
-  /// A file that does not exist, or no longer.
-  std::string reserve(const std::string& name, const std::string& replaced) {
-    const std::lock_guard lock{mutex_};
-    std::error_code ignored;
-    if (files_.erase(replaced) != 0) std::filesystem::remove(replaced, ignored);
-    std::string stem = file_name_of(name);
-    if (stem.empty()) stem = "training";
-    // A study's files have these names.
-    if (stem == "site" || stem == "federation" || stem == "server" || stem == "aggregator")
-      stem += "-run";
-    std::string file = stem + ".toml";
-    for (int i = 2; std::filesystem::exists(file, ignored); ++i) {
-      file = stem + '-' + std::to_string(i) + ".toml";
-    }
-    files_.insert(file);
-    return file;
-  }
+/// Refuses what a run would refuse of its base model and its start. Errors: invalid_config.
+Status check_starting_models(const federation::FederationConfig& config) {
+  HIPPOCRYPT_TRY(const auto models, federation::initial_dependencies(config, {}));
+  HIPPOCRYPT_TRY_VOID(admit_dependencies(models, federation::decision_on_privacy(config, false)));
+  return {};
+}
 
-  std::mutex mutex_;  // guards the set
-  std::set<std::string> files_;
-};
+/// Writes the configuration that is derived from the answers, and returns what it costs but for the
+/// time. Errors: those of init and plan.
+Result<Json> write_draft(const net::HttpCall& call, const Json& body, const Workplace& workplace,
+                         const std::string& file) {
+  HIPPOCRYPT_TRY(auto arguments, draft_flags_of(body, workplace, false));
+  const std::string name = hyphenated(text_in(body, "name"));
+  const std::string quoted = federation::settings::toml_string(name.empty() ? "training" : name);
+  arguments.insert(arguments.begin(), {"init", "--output=" + file, "--set=run.name=" + quoted});
+  HIPPOCRYPT_TRY(Json draft, remarks_of(arguments, call.exchange, "task", "task_summary"));
+  HIPPOCRYPT_TRY(const auto config, runnable_config(file, body, workplace.paths()));
+  HIPPOCRYPT_TRY_VOID(check_starting_models(config));
+  // Nothing is charged, and the time is measured when it is asked for.
+  HIPPOCRYPT_TRY(draft["plan"], json_of({"plan", file, "--no-calibration"}, call.exchange));
+  HIPPOCRYPT_TRY(draft["stopped_run"], repeated_run(file, config, workplace));
+  draft["claim"] = planned_claim(draft["plan"], to_string(config.privacy.unit));
+  draft["curve"] = epsilon_curve(config);
+  return draft;
+}
+
+/// A draft is saved only once its run has passed the checks.
+Result<Json> start_training(const Json& body, Drafts& drafts, Workplace& workplace) {
+  const std::string config = text_in(body, "config");
+  return drafts.with_file(config, [&](const std::string& file) -> Result<Json> {
+    HIPPOCRYPT_TRY(const auto loaded, runnable_config(file, body, workplace.paths()));
+    HIPPOCRYPT_TRY_VOID(federation::check_accounts(loaded));
+    HIPPOCRYPT_TRY(const std::string saved, drafts.save(config, loaded.run.name));
+    HIPPOCRYPT_TRY(const std::string run, workplace.trainings().start(saved, loaded));
+    return Json{{"run", run}};
+  });
+}
 
 }  // namespace
 
@@ -119,27 +117,24 @@ void add_training_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "POST", "/api/drafts/sources",
            [](const auto&, const Json& body) { return sources_json(texts_in(body, "notes")); });
   add_json(router, "POST", "/api/drafts", [&workplace, drafts](const auto& call, const Json& body) {
-    return drafts->write(call, body, workplace);
+    return drafts->add(text_in(body, "replaces"), [&](const std::string& file) {
+      return write_draft(call, body, workplace, file);
+    });
   });
-  add_json(router, "POST", "/api/plan", [&paths](const auto& call, const Json& body) {
-    return plan_of_request(call, body, paths);
+  add_json(router, "POST", "/api/plan", [&paths, drafts](const auto& call, const Json& body) {
+    return drafts->with_file(text_in(body, "config"), [&](const std::string& file) {
+      return plan_of_file(call, file, paths);
+    });
   });
-  add_json(router, "POST", "/api/spending",
-           [&paths](const auto&, const Json& body) -> Result<Json> {
-             HIPPOCRYPT_TRY(const auto config,
-                            runnable_config(own_or_example(text_in(body, "config")), body, paths));
-             return account_notices(config);
-           });
-  add_json(router, "POST", "/api/trainings",
-           [&workplace, drafts](const auto&, const Json& body) -> Result<Json> {
-             const std::string config = text_in(body, "config");
-             const std::string file = own_or_example(config);
-             HIPPOCRYPT_TRY(const auto loaded, runnable_config(file, body, workplace.paths()));
-             HIPPOCRYPT_TRY_VOID(federation::check_accounts(loaded));
-             HIPPOCRYPT_TRY(const std::string run, workplace.trainings().start(file, loaded));
-             drafts->keep(config);
-             return Json{{"run", run}};
-           });
+  add_json(router, "POST", "/api/spending", [&paths, drafts](const auto&, const Json& body) {
+    return drafts->with_file(text_in(body, "config"), [&](const std::string& file) -> Result<Json> {
+      HIPPOCRYPT_TRY(const auto config, runnable_config(file, body, paths));
+      return account_notices(config);
+    });
+  });
+  add_json(router, "POST", "/api/trainings", [&workplace, drafts](const auto&, const Json& body) {
+    return start_training(body, *drafts, workplace);
+  });
 }
 
 }  // namespace hippocrypt::cli

@@ -35,7 +35,11 @@ Result<std::string> Trainings::start_own_model(const std::filesystem::path& stud
 /// The caller holds the lock.
 std::string Trainings::free_name(const std::string& wanted) const {
   std::string run = wanted;
-  for (int i = 2; is_there(runs_ / run) || started_.contains(run); ++i)
+  // A run that was refused before it had a folder does not use up its name.
+  const auto is_starting = [this](const std::string& name) {
+    return started_.contains(name) && started_.at(name).id != 0;
+  };
+  for (int i = 2; is_there(runs_ / run) || is_starting(run); ++i)
     run = wanted + '-' + std::to_string(i);
   return run;
 }

@@ -87,6 +87,10 @@ Status Workplace::check_control(const std::string& run) const {
 }
 
 Status Workplace::delete_run(const std::string& run) {
+  if (!folder_of(run) && text_in(trainings_.word_of(run), "status") == "failed") {
+    trainings_.forget(run);  // It was refused before it had a folder.
+    return {};
+  }
   HIPPOCRYPT_TRY_VOID(check_control(run));
   HIPPOCRYPT_TRY(const auto folder, folder_of(run));
   if (folder.filename() != run) {

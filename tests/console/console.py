@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import tomllib
 import unittest
 from collections.abc import Callable
 from pathlib import Path
@@ -211,6 +212,11 @@ class Browser:
         box = self.wait(lambda: next(iter(self.driver.find_elements(By.NAME, name)), None), f"box '{name}'")
         box.clear()
         box.send_keys(value)
+
+    def configuration(self) -> dict[str, Any]:
+        """Returns the draft that the wizard's last step shows."""
+        text = self.wait(lambda: next((one for one in self.texts("pre") if "[run]" in one), None), "configuration")
+        return tomllib.loads(text)
 
     def complaints(self) -> list[str]:
         """What the browser itself found wrong, such as what the Content-Security-Policy forbids."""

@@ -1,7 +1,6 @@
 """The wizard joins a table's splits, composes an answer, and divides practice notes among hospitals."""
 
 import tempfile
-import tomllib
 import unittest
 from pathlib import Path
 
@@ -37,7 +36,8 @@ class DividedTableTest(unittest.TestCase):
         browser.fill("epsilon", "8")
         browser.see("Epsilon after each round")
         check_screen(browser, "wizard-options")
-        written = tomllib.loads((console.folder / "training.toml").read_text())
+        browser.click("Next")
+        written = browser.configuration()
         self.assertEqual(written["group"], [{"name": "hospital", "count": 3, "notes": {
             "path": "notes/train.csv", "test_file": "notes/test.csv", "answer": "{part}; {advice}"}}])
         self.assertEqual((written["task"]["template"], written["privacy"]["patients"]), ("Note: {text}", 30))

@@ -1,7 +1,6 @@
 """A registry is the wizard's second file, and its fields and cases reach the pages that use the model."""
 
 import tempfile
-import tomllib
 import unittest
 from pathlib import Path
 
@@ -104,12 +103,12 @@ class RegistryTest(unittest.TestCase):
             browser.fill(name, value)
         browser.click("They identify nobody")
         browser.see("Epsilon after each round")
-        written = tomllib.loads((self.console.folder / "training.toml").read_text())
+        browser.click("Next")
+        written = browser.configuration()
         self.assertEqual(written["task"]["case"], "tumour_id")
         notes = written["hospital"][0]["notes"]
         self.assertEqual([notes[key] for key in ("within", "uncoded", "where")],
                          ["10", "unknown", ["type=biopsy", "type=scan"]])
-        browser.click("Next")
         browser.see("Memory")
         browser.click("Start")
         browser.click("Use the model")

@@ -91,7 +91,8 @@ class TasksTest(unittest.TestCase):
             browser.click(fold)
         self.screen("wizard-shared-noise", "shared noise (chosen)")
         self.assertRegex(browser.find(".facts").text, r"If all other hospitals collude\s+1\d\.\d\d")
-        self.assertIn('noise = "shared"', (self.console.folder / "training.toml").read_text())
+        browser.click("Next")
+        self.assertEqual(browser.configuration()["privacy"]["noise"], "shared")
         self.assertEqual(browser.complaints(), [])
 
     def test_from_two_columns_to_answers_side_by_side(self) -> None:

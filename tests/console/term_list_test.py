@@ -1,7 +1,6 @@
 """Plain notes lead to extraction in the wizard, with an uploaded list of terms."""
 
 import tempfile
-import tomllib
 import unittest
 from pathlib import Path
 
@@ -35,7 +34,8 @@ class TermsTest(unittest.TestCase):
         for name, value in (("patients", "40"), ("epsilon", "8")):
             browser.fill(name, value)
         browser.see("Epsilon after each round")
-        written = tomllib.loads((console.folder / "training.toml").read_text())
+        browser.click("Next")
+        written = browser.configuration()
         self.assertEqual(written["task"]["terms"], ["drug=aspirin"])
         self.assertEqual(browser.complaints(), [])
 

@@ -31,9 +31,12 @@ export function worstAccount({ hospitals }) {
 
 export function benefitAnswer(state) {
   const result = resultOf(state);
+  if (!result && !worstAccount(state)) {
+    return [heading("Did it help?"), paragraph("Each hospital measures that on its own notes, and sees it in its own console.")];
+  }
   if (!result) {
-    return [heading("Did it help?"), paragraph(worstAccount(state) ? "No measure of this run is on record yet."
-      : "Each hospital measures that on its own notes, and sees it in its own console.")];
+    return [heading("Did it help?"), paragraph("No measure of this run is on record yet."),
+      hasTask(state) && paragraph(element("a", { href: pageOf("use", state.run, "evaluation") }, "Score it on the held-out notes"))];
   }
   return [heading(result.measure === "patients" ? "How many patients?" : "Did it help?"),
     figure(changeText(result), result.is_of_new_head ? "" : { helped: "good", unclear: "warn", worse: "bad" }[result.outcome]),
@@ -101,7 +104,9 @@ function adapterActions(state, failures) {
   return [
     hasTask(state) ? row(link("Use the model", pageOf("use", run), main), link("Evaluate", pageOf("use", run, "evaluation")))
       : !state.has_head && row(link("Try the model", pageOf("try", run), main)),
-    row(save("peft"), !state.has_head && save("gguf")), row(link("Train further", pageOf("new", run))), ownModelAction(state, failures)];
+    row(save("peft"), !state.has_head && save("gguf")),
+    state.may_leave_text && hint("May this model leave the hospital? ", state.may_leave_text),
+    row(link("Train further", pageOf("new", run))), ownModelAction(state, failures)];
 }
 
 async function finishRun(run) {

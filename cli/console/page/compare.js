@@ -8,6 +8,8 @@ import { post } from "./server.js";
 const figures = {
   Status: (run) => badge(run.status),
   Task: (run) => run.task,
+  "Base model": (run) => run.base_model,
+  Notes: (run) => run.note_files.join(", "),
   Measure: (run) => resultOf(run)?.measure,
   "Before and after": (run) => resultOf(run) && element("strong", {}, changeText(resultOf(run))),
   "Privacy of the model": (run) => run.privacy_figure || "-",

@@ -34,6 +34,8 @@ export const textBox = (name, attributes = {}) => element("input", { name, autoc
 export const checkbox = (attributes = {}) => element("input", { type: "checkbox", ...attributes });
 export const choice = (input, ...text) => element("label", { class: "choice" }, input, element("span", {}, text));
 export const listIn = (text) => text.split(",").map((one) => one.trim()).filter(Boolean);
+/** Takes a comma for a decimal point, unless it may separate thousands. */
+export const decimal = (text) => text.trim().replace(/^(\d+),(\d\d?)$/, "$1.$2");
 
 /** Each option is a text, or a pair of a value and its text. */
 export function select(name, options, chosen, changed = () => {}) {
@@ -45,6 +47,7 @@ export function select(name, options, chosen, changed = () => {}) {
 /** Returns a button that is disabled while `act` runs, and that shows its error as showProblem does. */
 export function action(text, act, failures, attributes = {}) {
   const made = button(text, async () => {
+    const hadFocus = document.activeElement === made;
     made.disabled = true;
     clearProblem(failures);
     try {
@@ -53,6 +56,7 @@ export function action(text, act, failures, attributes = {}) {
       showProblem(error, failures).scrollIntoView({ block: "nearest" });
     }
     made.disabled = false;
+    if (hadFocus && document.activeElement === document.body) made.focus({ preventScroll: true });
   }, attributes);
   return made;
 }
@@ -75,8 +79,11 @@ export function part(attributes = {}) {
   let last = null;
   const draw = (shown, make) => {
     const key = JSON.stringify(shown);
-    if (key !== last) fill(place, make(shown));
+    if (key === last) return;
     last = key;
+    const hadFocus = place.contains(document.activeElement);
+    fill(place, make(shown));
+    if (hadFocus) place.querySelector("button, a, input, select")?.focus({ preventScroll: true });
   };
   return { place, draw };
 }
@@ -187,7 +194,8 @@ export function named(text) {
 }
 
 const kinds = { finished: "good", failed: "bad", damaged: "bad", interrupted: "warn", stopped: "warn",
-  connected: "good", done: "good", "not connected": "warn", awaited: "warn", revoked: "bad", expired: "bad" };
+  connected: "good", done: "good", "has the final adapter": "good",
+  "not connected": "warn", awaited: "warn", revoked: "bad", expired: "bad" };
 export const badge = (status) => element("span", { class: `badge ${kinds[status] ?? "soft"}` }, status);
 
 /** Returns what follows an epsilon that relies on shared noise, given the text of the second epsilon. */

@@ -1,6 +1,6 @@
 // One pasted note, with the answer, facts or labels of the base model beside those of the fine-tuned one.
 
-import { action, busy, element, field, fill, fold, hint, named, percent, problem, row, table, warning } from "./elements.js";
+import { action, busy, element, field, fieldError, fill, fold, hint, named, percent, problem, row, table, warning } from "./elements.js";
 import { markedText } from "./marked_text.js";
 import { shares } from "./note_source.js";
 import { post, runPath } from "./server.js";
@@ -46,8 +46,11 @@ function labelsView(found, { labels, label_names: names, fields }) {
   return table([{ name: "Field" }, { name: "Value" }, { name: "Evidence", css: "long" }, { name: "Likeliest values", css: "long" }], fields.map(cells), { class: "rows of-fields", "aria-label": "Fields" });
 }
 
+/** The note stays for another run, but only in memory, because a browser writes its history and storage to disk. */
+let pastedNote = "";
+
 export function noteView({ run, task, has_head: hasHead }, details) {
-  const box = element("textarea", { name: "note", spellcheck: "false" });
+  const box = element("textarea", { name: "note", spellcheck: "false", oninput: () => (pastedNote = box.value) }, pastedNote);
   const [sides, failures] = [element("div", { class: "beside", "aria-live": "polite" }), element("div")];
   const answer = async (text, base, title) => {
     const { columns, rows, warnings, parts, ...names } = await post(runPath(run, "/answer"), { text, base, ...details.request() });
@@ -57,7 +60,7 @@ export function noteView({ run, task, has_head: hasHead }, details) {
   };
   const ask = async () => {
     const text = box.value;
-    if (!text.trim()) throw new Error("Paste a note first.");
+    if (!text.trim()) throw fieldError(box, "Paste a note first.");
     // An encoder has no answer without its head.
     const models = [["Base model", true], ["Fine-tuned", false]].filter(([, base]) => !(base && hasHead))
       .map(([title, base]) => ({ title, base, place: element("div", {}, busy("Reading ...")) }));

@@ -83,7 +83,8 @@ function summaryView(found, isInference) {
       !isInference && paragraph(`Held out for evaluation: ${whole(found.heldout_patients)} ${found.names_patients ? "patients" : "notes"}.`)),
     histogram(found.lengths), tally("Labels", found.labels), tally("Kinds of fact", found.kinds)),
   found.cases.warnings.filter(({ code }) => code !== "uncoded_cases").map(({ text }) => warning(withoutFlags(text))),
-  found.losses.map(warning), fold("How the notes were read", found.remarks.map((text) => element("p", { class: "note user-text" }, text)))];
+  [...found.warnings ?? [], ...found.losses].map((text) => warning(withoutFlags(text))),
+  fold("How the notes were read", found.remarks.map((text) => element("p", { class: "note user-text" }, text)))];
 }
 
 function previewTable({ header, rows, annotated }, path) {

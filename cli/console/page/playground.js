@@ -1,6 +1,6 @@
 // A prompt or a conversation with the base model and the fine-tuned one, side by side.
 
-import { button, element, field, problem, warning } from "./elements.js";
+import { button, clearProblem, element, field, fieldError, problem, showProblem, warning } from "./elements.js";
 import { get, stream } from "./server.js";
 import { showSentBytes } from "./sent_bytes.js";
 
@@ -62,9 +62,9 @@ export async function showPlayground(content, run = "") {
   const text = element("textarea", { name: "prompt", spellcheck: "false" }, example);
   const isChat = element("input", { type: "checkbox", onchange: () => begin() });
   const isEncrypted = element("input", { type: "checkbox" });
-  const length = element("input", { type: "number", min: 1, max: 2000, value: 40 });
+  const length = element("input", { type: "number", name: "max-tokens", required: true, min: 1, max: 2000, value: 40 });
   const answers = element("div", { class: "beside" });
-  const bytes = element("div");
+  const [bytes, failures] = [element("div"), element("div")];
   let sides = [];
   let running = null;
   const stop = () => running?.abort();
@@ -80,6 +80,11 @@ export async function showPlayground(content, run = "") {
     isAnswer: choices[Number(chosen.value)].task === "generation" });
   const ask = async () => {
     stop();
+    clearProblem(failures);
+    if (!length.validity.valid) {
+      showProblem(fieldError(length, `Give a whole number from ${length.min} to ${length.max}.`), failures).scrollIntoView({ block: "nearest" });
+      return;
+    }
     running = new AbortController();
     const { signal } = running;
     answers.replaceChildren(...sides.map((side) => side.view));
@@ -100,6 +105,6 @@ export async function showPlayground(content, run = "") {
     element("label", { class: "choice" }, isChat, "A conversation, for chat models"),
     element("label", { class: "choice" }, isEncrypted, "Through a blind server that sees only ciphertexts: slower, with the same answer"),
     element("div", { class: "row" }, go, button("Stop", stop), button("What does the server see?", look)),
-    answers, bytes);
+    failures, answers, bytes);
   return stop;
 }

@@ -2,7 +2,8 @@
 // ended.
 
 import { accountText, benefitAnswer, costAnswer, nextAnswer, ownModelView, progressAnswer } from "./answers.js";
-import { action, badge, busy, confirmed, duration, element, fold, hint, moment, named, newTab, number, part, problem, row, table, warning } from "./elements.js";
+import { action, badge, busy, confirmed, duration, element, fold, hint, link, moment, named, newTab, number, part, problem, row, table, warning } from "./elements.js";
+import { inFormWords } from "./form_words.js";
 import { Report } from "./run_report.js";
 import { get, remove, runPath } from "./server.js";
 
@@ -49,7 +50,7 @@ function hospitalTable(hospitals) {
 const resumeClause = /[,;][^,;]*hippocrypt .*--resume .*/;
 
 function explain({ status, failure }) {
-  if (failure) return element("p", status === "failed" ? { class: "error", role: "alert" } : { class: "note" }, failure.replace(resumeClause, ""));
+  if (failure) return element("p", status === "failed" ? { class: "error", role: "alert" } : { class: "note" }, inFormWords(failure.replace(resumeClause, "")).text);
   return status === "starting" && busy("Loading the model.");
 }
 
@@ -74,6 +75,8 @@ const footer = (state, failures) => [
     newTab(state.is_private ? "Shareable report" : "Privacy statement", runPath(state.run, "/report?shareable"), { class: "button" }),
     isOver(state) && state.control && action("Delete the run", () => deleteRun(state.run), failures, { class: "danger" }))];
 
+const waysBack = () => row(link("New training run", "#/new", { class: "button main" }), link("Training runs", "#/"));
+
 export function showRun(content, run) {
   const [status, failure, hospitals, messages, warnings, own, end] = Array.from({ length: 7 }, () => part());
   const [benefit, cost, next] = Array.from({ length: 3 }, () => part({ class: "card" }));
@@ -88,11 +91,11 @@ export function showRun(content, run) {
     if (state.error) return fail(new Error(state.error));
     status.draw([state.status, extent(state)], () => [badge(state.status), element("span", { class: "soft" }, ` ${extent(state)}`)]);
     failure.draw([state.failure, state.status], () => explain(state));
-    if (!state.hospitals) return;
+    if (!state.hospitals) return end.draw([state.status, "without a record"], () => state.status === "failed" && waysBack());
     warnings.draw([...state.warnings, ...state.privacy_warnings], (all) => all.map(warning));
     benefit.draw(state, state.status === "finished" ? benefitAnswer : progressAnswer);
     cost.draw([state.hospitals, state.privacy_headline, state.study_result, state.status], () => costAnswer(state));
-    next.draw([state.status, state.adapter, state.task], () => nextAnswer(state, failures));
+    next.draw([state.status, state.adapter, state.task, state.may_leave_text], () => nextAnswer(state, failures));
     own.draw(state.own_model, (comparison) => comparison && ownModelView(comparison));
     hospitals.draw(state.hospitals, (all) => (all.length > 1 || state.federated) && hospitalTable(all));
     messages.draw(state.notes, (all) => all.length > 0 && fold("Messages", all.map((text) => element("p", { class: "note user-text" }, text))));

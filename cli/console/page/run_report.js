@@ -48,6 +48,7 @@ export class Report {
     const open = new Set([...this.place.querySelectorAll("details[open] summary")].map((one) => one.textContent));
     for (const one of page.querySelectorAll("details")) one.open = open.has(one.querySelector("summary").textContent);
     for (const one of page.querySelectorAll(".scroll")) one.tabIndex = 0;
+    for (const cell of page.querySelectorAll("td.compared")) cell.dataset.label = cell.closest("table").rows[0].cells[cell.cellIndex].textContent;
     const isNew = (section) => !this.shownAbove || section.querySelector("h2")?.textContent !== this.shownAbove;
     const sections = [...page.querySelectorAll("main > section")].filter(isNew);
     const isCurve = (section) => section.querySelector("h2")?.textContent === "Learning curve";

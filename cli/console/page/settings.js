@@ -28,9 +28,12 @@ function unknownSetting(key, isAsked, known) {
   return `There is no setting ${key}; choose one from the list${similar.length > 0 ? `, such as ${similar.join(" or ")}` : ""}, or empty this box.`;
 }
 
+const mistypedBox = (part) => part.querySelector("input[list=settings]:invalid");
+export const hasMistypedSetting = (part) => mistypedBox(part) !== null;
+
 /** Throws if a settingsForm within `part` holds a mistyped key, which must not pass for a setting that was made. */
 export function checkSettings(part) {
-  const box = part.querySelector("input[list=settings]:invalid");
+  const box = mistypedBox(part);
   if (!box) return;
   box.dispatchEvent(new Event("input")); // This removes the same message.
   throw fieldError(box, box.validationMessage);

@@ -35,13 +35,17 @@ function taskQuestion(answers, summaries, changed) {
       onchange: () => choose(task) }), title, !isPossible(task) && element("span", { class: "soft" }, ` (needs ${needs})`))), list, instruction);
 }
 
-/** Only practice notes can be divided among simulated hospitals. */
-function practiceQuestion(answers, changed) {
+const accountRefusal = (account) => element("p", { class: "error beside-field user-text", role: "alert" },
+  `These notes belong to the privacy account ${account}, so they are not for practice. Untick this, or choose synthetic or public notes.`);
+
+/** Only practice notes can be divided among simulated hospitals. `account` is one that the notes belong to, if there is any. */
+function practiceQuestion(answers, account, changed) {
   const box = checkbox({ name: "practice", checked: isPractice(answers), disabled: answers.notes.every(isInvented), onchange: () => {
     answers.practice = box.checked;
     changed();
   } });
   return [choice(box, "Practice: these notes are synthetic or public, so no privacy account is charged"),
+    answers.practice && account && accountRefusal(account),
     isPractice(answers) && answers.notes.length === 1 && element("fieldset", {}, element("legend", {}, "Divide the table among simulated hospitals (optional)"),
       optionFields("run", (flag) => partitionFlags.includes(flag), answers.partition))];
 }
@@ -74,12 +78,14 @@ function notesStep(answers, allow, { accounts }) {
       }))),
       isRepeated && problem("Two sources name the same hospital. Remove one, or merge them into one file."));
     task.draw(areRead && all.map((source) => source.found), (summaries) => summaries && taskQuestion(answers, summaries, judge));
-    practice.draw([all.length, isPractice(answers), answers.notes.every(isInvented)], () => all.length > 0 && practiceQuestion(answers, judge));
+    const account = all.map(({ found }) => found?.account).find(Boolean);
+    practice.draw([all.length, isPractice(answers), answers.notes.every(isInvented), account], () => all.length > 0 && practiceQuestion(answers, account, judge));
     for (const question of cards.querySelectorAll("[data-hospital]")) question.hidden = isPractice(answers);
     const areNamed = !isRepeated && (names.length === all.length || isPractice(answers));
     const lacksList = areRead && answers.task === "extraction" && !answers.list.path
       && all.every(({ found }) => found.task !== "extraction" && found.kinds.distinct === 0);
-    allow(areNamed && !lacksList && (all.some((source) => source.isReading) ? null : areRead));
+    const isRefused = (answers.practice && account) || all.some(({ found }) => found && found.heldout_patients === found.patients);
+    allow(areNamed && !lacksList && !isRefused && (all.some((source) => source.isReading) ? null : areRead));
   };
   const drop = (path) => {
     sources.get(path)?.view.remove();
@@ -137,7 +143,7 @@ function modelStep(answers, allow) {
     hasLabels && labelNames(answers), takesExamples && promptExamples(answers), answers.notes.length === 1 && remoteServer(answers)];
 }
 
-const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and answer any question above. Extraction needs annotations or a list of terms."],
+const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and settle any question or message above. Extraction needs annotations or a list of terms."],
   ["Model", modelStep, "To continue, choose a model that fits the task."],
   ["Privacy", privacyStep, "To continue, give epsilon and the number of patients, and settle any message above."], ["Cost", costStep]];
 
@@ -172,23 +178,32 @@ function nextButton(form, advance, need) {
   } };
 }
 
-/** `start` names a run whose adapter is trained further. The page's history entry keeps the answers across a reload. */
+/** `start` names a run whose adapter is trained further. The page's history entry keeps the answers and the step across a reload. */
 export async function showWizard(content, start = "") {
   const [{ adapters }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts").catch((error) => ({ accounts: error }))]);
   const answers = { notes: [], reading: {}, partition: {}, options: {}, task: "", list: { path: "", kind: "", skipped: "" }, start, model: adapters.find(({ run }) => run === start)?.model ?? "",
-    epsilon: "", patients: "", effort: "standard", rounds: "", oracle: "plain-int8", budget: "", name: "", draft: null, settings: {}, ...history.state };
+    epsilon: "", patients: "", effort: "standard", rounds: "", oracle: "plain-int8", budget: "", tokens: "", name: "", draft: null, settings: {}, step: 0, ...history.state };
+  const { hash } = location;
+  const keep = () => {
+    const kept = { ...answers, drafting: null, draft: { file: answers.draft?.file } };
+    const isHere = content.isConnected && location.hash === hash;
+    if (isHere && JSON.stringify(kept) !== JSON.stringify(history.state)) history.replaceState(kept, "");
+  };
+  for (const event of ["input", "change", "click"]) content.addEventListener(event, keep);
   const go = (index, isUnseen = false) => {
+    answers.step = index;
     const form = element("div");
     const gate = nextButton(form, (wasWaiting) => go(index + 1, wasWaiting), steps[index][2]);
     const back = index > 0 && button("Back", () => go(index - 1));
     const allow = (isAllowed) => {
       gate.allow(isAllowed);
-      if (content.isConnected) history.replaceState({ ...answers, drafting: null, draft: { file: answers.draft?.file } }, "");
+      keep();
     };
     fill(content, element("h1", {}, "New training run"), start && hint(`It starts from the adapter of ${start}, and spends more of the budget.`),
       element("ol", { class: "steps", "aria-label": "Steps" }, steps.map(([name], i) => element("li", { "aria-current": i === index && "step" }, name))),
       fill(form, steps[index][1](answers, allow, { accounts, back, isUnseen })), index + 1 < steps.length && row(back, gate.next, gate.reason));
+    keep();
     window.scrollTo(0, 0);
   };
-  go(0);
+  go(answers.step);
 }

@@ -6,9 +6,10 @@
 #include "app/records/report/chart.hpp"
 #include "base/characters.hpp"
 #include "base/text.hpp"
-#include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/console/worker/works.hpp"
+#include "federation/client/state/known_notes.hpp"
+#include "task/config/verdict_rule.hpp"
 #include "task/example.hpp"
 #include "task/notes/case_report.hpp"
 #include "task/notes/note_file.hpp"
@@ -76,7 +77,7 @@ Json length_histogram(const notes::NoteFile& file) {
   std::vector<std::size_t> lengths;
   lengths.reserve(file.notes.size());
   for (const notes::Note& note : file.notes)
-    lengths.push_back(display_width(task::document_of(note, {})));
+    lengths.push_back(count_characters(task::document_of(note, {})));
   std::sort(lengths.begin(), lengths.end());
   const std::size_t usual = lengths[(lengths.size() - 1) * 99 / 100];
   const auto step = static_cast<std::size_t>(
@@ -129,6 +130,46 @@ Json case_summary(const notes::NoteFile& file) {
           {"fields", count_fields(file)},
           {"uncoded", file.report.cases.uncoded},
           {"warnings", warnings}};
+}
+
+/// Returns what a run would say about the notes only once it has begun, or has ended.
+std::vector<std::string> training_warnings(const notes::NoteFileReport& report) {
+  std::vector<std::string> warnings = report.doubts;
+  for (const Notice& notice : report.pairs.notices) {
+    if (notice.is_warning) warnings.push_back(notice.text);
+  }
+  const std::size_t heldout = report.heldout_patients;
+  if (report.train_patients == 0) {
+    warnings.emplace_back(
+        "all notes are held out, so there is nothing to train on; add notes of the split train");
+  } else if (heldout < task::least_judged_patients) {
+    warnings.push_back(fmt::format(
+        "{} patient{} held out, but it takes {} to tell whether training has helped; {}", heldout,
+        heldout == 1 ? " is" : "s are", task::least_judged_patients,
+        report.has_split ? "hold out more" : "add notes of more patients"));
+  }
+  return warnings;
+}
+
+/// Returns the name of the privacy account that the notes belong to, or an empty text.
+std::string account_of(const std::string& path, const notes::NoteFile& file) {
+  auto marker = privacy::NotesMarker::read(path);
+  if (!marker || !*marker) marker = federation::account_of_notes(file.notes);
+  return marker ? marker->value_or(privacy::NotesMarker{}).hospital : std::string{};
+}
+
+/// Adds {losses, warnings, account}. A run that writes answers leaves out rows without an input,
+/// so it reads the notes in another way than the summary.
+void add_training_summary(const std::string& path, const notes::NoteFile& file,
+                          notes::ReadOptions options, Json& summary) {
+  notes::NoteFileReport report = file.report;
+  if (text_in(summary, "task") == task::generation_type().name) {
+    options.asked.reads_inputs = true;
+    if (const auto pairs = notes::read_notes(path, options)) report = pairs->report;
+  }
+  summary["losses"] = describe_losses(report);
+  summary["warnings"] = training_warnings(report);
+  summary["account"] = account_of(path, file);
 }
 
 }  // namespace
@@ -193,6 +234,8 @@ Result<Json> summary_work(const Json& request) {
     summary["fields"]["answer"] = report.pairs.answer;
   }
   summary.update(annotation_summary(*file, options));
+  if (!is_set(request, "inference"))
+    add_training_summary(text_in(request, "path"), *file, options, summary);
   return summary;
 }
 
