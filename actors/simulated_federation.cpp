@@ -56,13 +56,11 @@ SpecOf hospital_specs(const FederationParts& parts, const BlindServerActor& serv
   return [options = parts.options,
           config = std::make_shared<const FederationConfig>(parts.options.config),
           folder = parts.run_folder, model = parts.start.shared.model, slots = parts.start.slots,
-          workspace = std::make_shared<privacy::PldWorkspace>(), observer = parts.observer, server,
-          aggregator, secure](std::size_t i) {
+          observer = parts.observer, server, aggregator, secure](std::size_t i) {
     auto spec = make_hospital_spec(config, i, folder, options, secure[i]);
     spec->options.model = model;
     spec->options.slots = slots;
     if (!config->encryption.uses_server()) spec->options.threads = machine_threads();
-    spec->options.workspace = workspace;
     spec->options.on_point = hook_of(options, config->hospitals[i].name);
     spec->server = server;
     spec->aggregator = aggregator;

@@ -99,12 +99,11 @@ privacy::UniformSource& LocalSite::sampler() {
 
 Result<privacy::PrivacyEngine> LocalSite::make_engine(const privacy::DpSgdParams& params,
                                                       std::size_t units) {
-  if (!options_.workspace) options_.workspace = std::make_shared<privacy::PldWorkspace>();
   privacy::DatasetId dataset = dataset_;
   dataset.units = units;
   return privacy::PrivacyEngine::create(params, ledger_, dataset,
                                         {options_.run, name(), HIPPOCRYPT_VERSION}, sampler(),
-                                        *random_, unix_now, options_.workspace);
+                                        *random_, unix_now);
 }
 
 void LocalSite::begin_step(std::uint64_t step) {

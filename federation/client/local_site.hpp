@@ -31,8 +31,6 @@ struct LocalSiteOptions {
   /// Draws the noise, and the batches of a run that has noise; null: the operating system's.
   std::shared_ptr<StepRandom> random;
   std::size_t threads = 1;
-  /// Of the accounts of all sites of the process; null: its own.
-  std::shared_ptr<privacy::PldWorkspace> workspace;
   bool fill_passes = true;  ///< where there is a server; false is a bug, planted by audits
   Hash256 roster{};         ///< It identifies the hospitals that share the noise, if any do.
   /// An activated adapter's inputs are all computed before the first step, for whoever times steps.

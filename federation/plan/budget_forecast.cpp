@@ -143,12 +143,6 @@ BudgetForecast with_bounds(BudgetForecast out, const privacy::DpAccount& account
   return out;
 }
 
-/// All hospitals of a run ask the same questions, which are slow with little noise.
-const std::shared_ptr<privacy::PldWorkspace>& shared_noise_workspace() {
-  static const auto workspace = std::make_shared<privacy::PldWorkspace>();
-  return workspace;
-}
-
 }  // namespace
 
 Result<std::vector<privacy::LedgerRow>> rows_before(const FederationConfig& config,
@@ -168,10 +162,8 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   const auto entry = progress.last_entry != nullptr ? *progress.last_entry : planned_entry();
   const privacy::DatasetId dataset{entry.dataset, unit, 1};
   HIPPOCRYPT_TRY(auto ledger, ledger_with(before));
-  const auto workspace = params.sharing.is_shared() ? shared_noise_workspace()
-                                                    : std::make_shared<privacy::PldWorkspace>();
   const auto account_with = [&](const privacy::DpSgdParams& given) {
-    return privacy::DpAccount{given, ledger, dataset, entry, [] { return 0; }, workspace};
+    return privacy::DpAccount{given, ledger, dataset, entry, [] { return 0; }};
   };
   privacy::DpAccount account = account_with(params);
   privacy::DpAccount scoring = account_with(evaluation_params(evaluation, params));

@@ -12,6 +12,7 @@
 #include "base/local_cache.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/infinity.hpp"
+#include "privacy/accounting/pld_accountant.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

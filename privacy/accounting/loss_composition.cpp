@@ -10,6 +10,7 @@
 #include <fmt/core.h>
 
 #include "hippocrypt/check.hpp"
+#include "privacy/accounting/complex_power.hpp"
 #include "privacy/accounting/infinity.hpp"
 
 namespace hippocrypt::privacy {
@@ -174,21 +175,6 @@ TiltedStep tilt_step(const LossPmf& loss, double theta, double log_moment, std::
   step.log_sum += std::log(sum);
   step.norm = std::sqrt(squares);
   return step;
-}
-
-Complex times(Complex a, Complex b) {  // without the standard's care for infinities
-  return {a.real() * b.real() - a.imag() * b.imag(), a.real() * b.imag() + a.imag() * b.real()};
-}
-
-/// base^exponent by squaring. Parts that vanish become 0 before they are denormal.
-Complex power(Complex base, std::uint64_t exponent) {
-  Complex result{1.0, 0.0};
-  for (;; base = times(base, base)) {
-    if ((exponent & 1U) != 0) result = times(result, base);
-    exponent >>= 1U;
-    if (exponent == 0) return result;
-    if (std::norm(base) < 1e-80 || std::norm(result) < 1e-80) return {0.0, 0.0};
-  }
 }
 
 Result<std::vector<TrimmedTerm>> trim_terms(std::span<const LossTerm> terms, double delta) {

@@ -138,13 +138,23 @@ Error too_fine(double cells) {
                                             cells, largest_step_cells)};
 }
 
-Error too_little_noise(double sigma) {
-  return {Errc::unsupported, fmt::format("the PLD accountant needs a noise multiplier of at least "
-                                         "{}, but this one is {:g}; use the RDP figure",
-                                         smallest_loss_sigma, sigma)};
+}  // namespace
+
+Status check_pld_delta(double delta) {
+  if (delta >= smallest_pld_delta && delta < 1.0) return {};
+  return Error{
+      Errc::out_of_range,
+      fmt::format("the PLD accountant's delta is {:g}; it must be a value from {:g} to below 1",
+                  delta, smallest_pld_delta)};
 }
 
-}  // namespace
+Status check_pld_noise(double sigma) {
+  if (sigma >= smallest_loss_sigma) return {};
+  return Error{Errc::unsupported,
+               fmt::format("the PLD accountant needs a noise multiplier of at least {}, but this "
+                           "one is {:g}; use the RDP figure",
+                           smallest_loss_sigma, sigma)};
+}
 
 Result<std::shared_ptr<const LossPmfs>> PldWorkspace::losses(const SampledStep& mechanism,
                                                              const LossGrid& grid) {
@@ -185,14 +195,8 @@ Result<double> PldWorkspace::epsilon_on(std::span<const Step> steps, const LossG
 }
 
 Result<double> PldWorkspace::epsilon(const PldMechanisms& mechanisms, double delta) {
-  if (!(delta >= smallest_pld_delta && delta < 1.0)) {
-    return Error{
-        Errc::out_of_range,
-        fmt::format("the PLD accountant's delta is {:g}; it must be a value from {:g} to below 1",
-                    delta, smallest_pld_delta)};
-  }
+  HIPPOCRYPT_TRY_VOID(check_pld_delta(delta));
   if (mechanisms.empty()) return 0.0;
-  const std::lock_guard lock{mutex_};
   const std::pair question{delta, mechanisms};
   if (const auto known = figures_.find(question); known != figures_.end()) return known->second;
   Result<double> figure = computed_epsilon(mechanisms, delta);
@@ -213,7 +217,7 @@ Result<double> PldWorkspace::computed_epsilon(const PldMechanisms& mechanisms, d
   if (std::isfinite(plain)) steps.push_back({{1.0, plain}, 1, 0.0});
   for (Step& step : steps) {
     const SampledStep& one = step.mechanism;
-    if (one.noise_multiplier < smallest_loss_sigma) return too_little_noise(one.noise_multiplier);
+    HIPPOCRYPT_TRY_VOID(check_pld_noise(one.noise_multiplier));
     // With very little noise it rounds to 0, and a grid of spacing 0 could never be coarsened.
     step.deviation = std::max(loss_deviation(one), 1e-30);
   }
@@ -225,11 +229,6 @@ Result<double> PldWorkspace::computed_epsilon(const PldMechanisms& mechanisms, d
     const bool is_too_long = !epsilon.has_value() && epsilon.error().code == Errc::limit_exceeded;
     if (!is_too_long || grid_cost(steps, 2.0 * grid.spacing) > largest_excess) return epsilon;
   }
-}
-
-PldAccountant::PldAccountant(std::shared_ptr<PldWorkspace> workspace)
-    : workspace_{std::move(workspace)} {
-  HIPPOCRYPT_CHECK(workspace_ != nullptr);
 }
 
 void PldAccountant::add(const SampledGaussian& event) {
@@ -246,12 +245,12 @@ PldMechanisms PldAccountant::with(const SampledGaussian& event, std::uint64_t co
 }
 
 Result<double> PldAccountant::epsilon(double delta) {
-  return workspace_->epsilon(mechanisms_, delta);
+  return workspace_.epsilon(mechanisms_, delta);
 }
 
 Result<double> PldAccountant::epsilon_with(const SampledGaussian& event, std::uint64_t count,
                                            double delta) {
-  return workspace_->epsilon(with(event, count), delta);
+  return workspace_.epsilon(with(event, count), delta);
 }
 
 Result<double> pld_epsilon(std::span<const SampledGaussian> events, double delta) {

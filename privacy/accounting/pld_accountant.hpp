@@ -1,12 +1,12 @@
 #pragma once
-// The tight account of DP-SGD: privacy loss distributions. Every figure is an upper bound, rounding
-// included; how it comes about is in loss_pmf.hpp and loss_composition.hpp.
+// The tight bound on planned steps, from which noise is derived: privacy loss distributions on a
+// grid. Every figure is an upper bound, rounding included; how it comes about is in loss_pmf.hpp
+// and loss_composition.hpp. Accounts use running_loss.hpp.
 
 #include <cstdint>
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <utility>
 
@@ -23,12 +23,16 @@ inline constexpr double smallest_pld_delta = 1e-12;
 /// noise multipliers of one q are taken for the smallest of them: less noise is an upper bound.
 inline constexpr std::size_t max_pld_mechanisms = 32;
 
+/// Errors: out_of_range (delta is not in [smallest_pld_delta, 1)).
+Status check_pld_delta(double delta);
+/// Errors: unsupported (sigma is below smallest_loss_sigma).
+Status check_pld_noise(double sigma);
+
 /// (q, sigma) and how many steps of it.
 using PldMechanisms = std::map<SampledStep, std::uint64_t>;
 
 /// Computes figures, and keeps between questions at most about 64 MB of losses of single steps,
-/// twiddle factors and a few thousand figures. Several accountants may share one, for accounts that
-/// are alike: those of hospitals of one run. Each may belong to a thread of its own.
+/// twiddle factors and a few thousand figures.
 class PldWorkspace {
  public:
   /// Errors: those of PldAccountant::epsilon.
@@ -54,7 +58,6 @@ class PldWorkspace {
   Result<std::shared_ptr<const LossPmfs>> losses(const SampledStep& mechanism,
                                                  const LossGrid& grid);
 
-  std::mutex mutex_;
   std::list<CachedLoss> losses_;  // the one used last in front
   std::map<std::pair<double, PldMechanisms>, Result<double>> figures_;
   RealFft fft_;
@@ -62,13 +65,9 @@ class PldWorkspace {
 
 /// The account of steps by their loss distributions. Both directions (a record removed, a record
 /// added) are composed on their own and the larger epsilon is taken at the end. Steps without
-/// sampling (q = 1) are Gaussians, of which any number is one Gaussian. Not thread-safe;
-/// accountants that share a workspace may be used at once.
+/// sampling (q = 1) are Gaussians, of which any number is one Gaussian. Not thread-safe.
 class PldAccountant {
  public:
-  explicit PldAccountant(
-      std::shared_ptr<PldWorkspace> workspace = std::make_shared<PldWorkspace>());
-
   void add(const SampledGaussian& event);
 
   /// Epsilon of everything added. Errors, after which the caller uses the Renyi figure:
@@ -78,12 +77,13 @@ class PldAccountant {
   Result<double> epsilon(double delta);
   /// Epsilon if `event` were added `count` more times.
   Result<double> epsilon_with(const SampledGaussian& event, std::uint64_t count, double delta);
+
+ private:
   /// What the account would hold with `event` `count` more times.
   PldMechanisms with(const SampledGaussian& event, std::uint64_t count) const;
 
- private:
   PldMechanisms mechanisms_;
-  std::shared_ptr<PldWorkspace> workspace_;
+  PldWorkspace workspace_;
 };
 
 /// Epsilon at `delta` of all `events`; errors as PldAccountant::epsilon.

@@ -23,12 +23,6 @@ std::vector<double> order_grid(int first_integer, std::vector<double> others) {
   return orders;
 }
 
-/// The conversion at one order, not yet clamped.
-double epsilon_at(double composed_rho, double order, double delta) {
-  return composed_rho + std::log1p(-1.0 / order) -
-         (std::log(delta) + std::log(order)) / (order - 1.0);
-}
-
 EpsilonAtOrder best_epsilon(std::span<const double> rho_at_order, std::span<const double> orders,
                             double delta) {
   HIPPOCRYPT_CHECK(delta > 0.0 && delta < 1.0, "delta must lie inside (0, 1)");
@@ -40,7 +34,7 @@ EpsilonAtOrder best_epsilon(std::span<const double> rho_at_order, std::span<cons
   std::size_t best = 0;
   double least = infinity;
   for (std::size_t i = 0; i < orders.size(); ++i) {
-    const double epsilon = epsilon_at(rho_at_order[i], orders[i], delta);
+    const double epsilon = epsilon_at_order(rho_at_order[i], orders[i], delta);
     if (epsilon < least) {
       least = epsilon;
       best = i;
@@ -80,6 +74,11 @@ void accumulate_rdp(std::vector<double>& total, std::span<const double> rho_at_o
 }
 
 }  // namespace
+
+double epsilon_at_order(double composed_rho, double order, double delta) {
+  return composed_rho + std::log1p(-1.0 / order) -
+         (std::log(delta) + std::log(order)) / (order - 1.0);
+}
 
 const std::vector<double>& shown_orders() {
   static const std::vector<double> orders = order_grid(12, {});
@@ -158,9 +157,11 @@ EpsilonAtOrder RdpAccountant::epsilon_with(const SampledGaussian& event, std::ui
 
 std::uint64_t RdpAccountant::rounds_that_fit(const SampledGaussian& round, double delta,
                                              double budget) {
-  const auto fits = [&](std::uint64_t count) {
-    return epsilon_with(round, count, delta).epsilon <= budget;
-  };
+  return most_rounds(
+      [&](std::uint64_t count) { return epsilon_with(round, count, delta).epsilon <= budget; });
+}
+
+std::uint64_t most_rounds(const std::function<bool(std::uint64_t)>& fits) {
   if (!fits(1)) return 0;
   std::uint64_t fitting = 1;
   std::uint64_t failing = 2;

@@ -7,6 +7,7 @@
 // regimes.
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <span>
 #include <utility>
@@ -48,9 +49,12 @@ const std::vector<double>& default_orders();
 EpsilonAtOrder rdp_epsilon(std::span<const SampledGaussian> events, double delta,
                            std::span<const double> orders = shown_orders());
 
-/// The same on default_orders(), with a golden-section search (to 1e-3 in the order) around the
-/// best of them: at most a few thousandths lower in ordinary regimes, more where shown_orders()
-/// ends.
+/// Returns that conversion at one order. It may be negative.
+double epsilon_at_order(double composed_rho, double order, double delta);
+
+/// Returns rdp_epsilon() on default_orders(), with a golden-section search (to 1e-3 in the order)
+/// around the best of them: at most a few thousandths lower in ordinary regimes, more where
+/// shown_orders() ends.
 EpsilonAtOrder rdp_epsilon_refined(std::span<const SampledGaussian> events, double delta);
 
 /// The conversion of Mironov 2017 (arXiv:1702.07476, proposition 3), rho + log(1/delta) /
@@ -65,6 +69,8 @@ double rdp_epsilon_of_either(std::span<const EitherEvents> choices, double delta
 
 /// More rounds than this are reported as this many.
 inline constexpr std::uint64_t max_counted_rounds = 1'000'000;
+/// Returns the largest number of rounds up to that which `fits`. Fewer rounds must fit too.
+std::uint64_t most_rounds(const std::function<bool(std::uint64_t)>& fits);
 
 /// The running account: keeps the number of steps of every (q, sigma) and the curve rho(order) of
 /// each, so that a long run computes every curve once. The result does not depend on how steps were

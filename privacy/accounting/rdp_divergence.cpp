@@ -105,7 +105,7 @@ double rho_by_quadrature(const SampledStep& step, double order) {
   // exponentially; both of its humps (at 0 and near alpha) lie inside the range with 12 sigma to
   // spare.
   const double variance = sigma * sigma;
-  const double spacing = std::min(sigma, variance) / 8.0;
+  const double spacing = std::min(sigma, variance) / 3.0;
   const double first = -12.0 * sigma;
   const double range = order + 24.0 * sigma;
   HIPPOCRYPT_CHECK(range / spacing < 1e9, "sigma is too small for the quadrature");

@@ -66,7 +66,7 @@ double rho_of_replacement(const SampledStep& step, double order) {
   }
   // The integrand is analytic within pi sigma^2 of the real axis, and peaks below z = 2 order - 1.
   const ReplacementLoss curve{step};
-  const double spacing = std::min(sigma, sigma * sigma) / 8.0;
+  const double spacing = std::min(sigma, sigma * sigma) / 3.0;
   const double lowest = -1.0 - 12.0 * sigma;
   const auto points = static_cast<std::int64_t>((2.0 * order + 24.0 * sigma) / spacing) + 2;
   double log_excess = -infinity;

@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "hippocrypt/check.hpp"
-#include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/calibration.hpp"
+#include "privacy/accounting/pld_accountant.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -15,10 +15,11 @@ using Charges = std::vector<SampledGaussian>;
 /// Each open choice doubles the work of the tight bound, so more get the Renyi bound.
 constexpr std::size_t most_open_choices = 4;
 
+/// Uses the accountant that has derived the noise, so that a run's bound never exceeds its target.
 double epsilon_of_charges(const Charges& charges, double delta) {
-  BudgetAccountant account;
-  for (const SampledGaussian& event : charges) account.add(event);
-  return account.spent(delta).epsilon;
+  const double by_rdp = rdp_epsilon(charges, delta).epsilon;
+  const Result<double> by_pld = pld_epsilon(charges, delta);
+  return by_pld ? std::min(by_rdp, *by_pld) : by_rdp;
 }
 
 Charges training_charges(const RunBound& run, bool is_capped) {

@@ -12,8 +12,7 @@
 namespace hippocrypt::privacy {
 
 DpAccount::DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId& dataset,
-                     LedgerEntry entry_template, UnixClock clock,
-                     const std::shared_ptr<PldWorkspace>& workspace)
+                     LedgerEntry entry_template, UnixClock clock)
     : params_{params},
       ledger_{&ledger},
       dataset_{dataset},
@@ -22,7 +21,7 @@ DpAccount::DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId&
       delta_total_{params.delta} {
   HIPPOCRYPT_CHECK(!params_.cohorts.empty());
   for (const std::string& cohort : params_.cohorts)
-    cohorts_.push_back({cohort, params_.budget, LedgerAccountant{workspace}});
+    cohorts_.push_back({cohort, params_.budget, LedgerAccountant{}});
 }
 
 std::vector<CohortLimit> DpAccount::limits() const {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -60,8 +59,7 @@ struct CohortAccount {
 class DpAccount {
  public:
   DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId& dataset,
-            LedgerEntry entry_template, UnixClock clock,
-            const std::shared_ptr<PldWorkspace>& workspace = std::make_shared<PldWorkspace>());
+            LedgerEntry entry_template, UnixClock clock);
 
   const DpSgdParams& params() const { return params_; }
   std::span<const CohortAccount> cohorts() const { return cohorts_; }

@@ -77,12 +77,10 @@ class PrivateRound {
 class PrivacyEngine {
  public:
   /// Errors: those of DpSgdParams::check(); out_of_range (no units, a name that is empty or too
-  /// long); mismatch (the ledger holds rows of another unit). Hospitals of
-  /// one process share `workspace`: they ask the same questions.
-  static Result<PrivacyEngine> create(
-      const DpSgdParams& params, Ledger& ledger, const DatasetId& dataset, RunIdentity identity,
-      UniformSource& sampler, RandomSource& noise, UnixClock clock,
-      const std::shared_ptr<PldWorkspace>& workspace = std::make_shared<PldWorkspace>());
+  /// long); mismatch (the ledger holds rows of another unit).
+  static Result<PrivacyEngine> create(const DpSgdParams& params, Ledger& ledger,
+                                      const DatasetId& dataset, RunIdentity identity,
+                                      UniformSource& sampler, RandomSource& noise, UnixClock clock);
 
   /// Looks whether `steps` more steps fit, so that a hospital sits a round out rather than stops in
   /// the middle of it, and hands out the round; nothing is charged yet. Everything that the ledger
