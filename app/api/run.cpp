@@ -73,7 +73,7 @@ void append_rounds(std::vector<RoundBudget>& rounds, const app::HospitalBudget& 
       rounds.pop_back();
     }
     rounds.push_back({account.name, row.run, row.round, steps, row.sampling_rate,
-                      row.noise_multiplier, row.epsilon, report.delta_total,
+                      row.noise_multiplier, row.epsilon, row.delta_total,
                       row.limit.value_or(report.budget),
                       report.collusion ? row.collusion_epsilon : events::unknown});
     last = &row;
@@ -140,7 +140,8 @@ Result<std::vector<Event>> Run::events() const {
 Result<std::vector<RoundBudget>> Run::budget() const {
   return app::without_exceptions([this]() -> Result<std::vector<RoundBudget>> {
     HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder_));
-    HIPPOCRYPT_TRY(const auto accounts, app::read_budgets(folder_, record));
+    HIPPOCRYPT_TRY(const auto accounts,
+                   app::read_budgets(folder_, record, app::AccountTime::today));
     std::vector<RoundBudget> rounds;
     for (const app::HospitalBudget& account : accounts) append_rounds(rounds, account);
     return rounds;

@@ -15,8 +15,11 @@
 #include "app/records/plot/terminal_plot.hpp"
 #include "app/records/report/reported_view.hpp"
 #include "app/records/runs/budget_curves.hpp"
+#include "app/records/runs/budget_tables.hpp"
 #include "app/records/runs/forward_accounts.hpp"
+#include "app/records/runs/round_attendance.hpp"
 #include "app/records/runs/run_budgets.hpp"
+#include "app/records/runs/run_result.hpp"
 #include "app/records/runs/run_summary.hpp"
 #include "app/settings/run_lookup.hpp"
 #include "cli/commands/budget.hpp"
@@ -55,14 +58,17 @@ struct RunView {
   privacy::Statement model = {};
 };
 
-Result<RunView> read_view(const std::filesystem::path& folder, const BudgetFlags& flags,
-                          const privacy::BudgetReportOptions& options) {
+Result<RunView> read_view(const std::filesystem::path& folder, const BudgetFlags& flags) {
   HIPPOCRYPT_TRY(auto record, federation::load_run_record(folder));
-  HIPPOCRYPT_TRY(auto budgets, read_budgets(folder, record, options));
+  // What-ifs and what is left concern today, but a statement to sign must not change afterwards.
+  const bool is_of_today = !flags.statement || flags.what_if.asks();
+  HIPPOCRYPT_TRY(
+      auto budgets,
+      read_budgets(folder, record, is_of_today ? AccountTime::today : AccountTime::end_of_run));
   HIPPOCRYPT_TRY(auto forward, read_forward_accounts(folder, record));
   RunView view{std::move(record), std::move(budgets), std::move(forward)};
   if (flags.needs_plot()) {
-    HIPPOCRYPT_TRY(const auto cohorts, with_other_cohorts(view.record, view.budgets, options));
+    HIPPOCRYPT_TRY(const auto cohorts, with_other_cohorts(view.record, view.budgets));
     view.plot = budget_plot(view.record, cohorts);
   }
   return view;
@@ -90,7 +96,7 @@ std::string explained_round_table(const RunView& view) {
 
 std::string view_text(const RunView& view, const BudgetFlags& flags) {
   std::string text = has_rounds(view) ? plot_text(view, flags) + '\n' : "";
-  text += accounts_summary(view.budgets, flags.is_whole());
+  text += accounts_summary(view.record.run, view.budgets, flags.is_whole());
   if (has_rounds(view) && flags.is_whole()) text += '\n' + explained_round_table(view);
   const std::string forward_lines = forward_text(view.record, view.forward);
   if (!forward_lines.empty()) text += '\n' + forward_lines;
@@ -152,9 +158,8 @@ Status watch(const std::function<Result<Glance>()>& look) {
 
 /// The ledgers of the run, as far as they are here.
 Status watch_ledgers(const std::filesystem::path& folder, const BudgetFlags& flags) {
-  const privacy::BudgetReportOptions options;  // keeps the figures of the rounds before
   return watch([&]() -> Result<Glance> {
-    HIPPOCRYPT_TRY(const auto view, read_view(folder, flags, options));
+    HIPPOCRYPT_TRY(const auto view, read_view(folder, flags));
     HIPPOCRYPT_TRY_VOID(write_pictures(view, flags));
     return Glance{view_text(view, flags), view.record.status};
   });
@@ -187,23 +192,30 @@ Status show_reported(const std::filesystem::path& folder, const BudgetFlags& fla
   if (flags.watch) return watch(look);
   auto document = reported_json(reported);
   document["privacy"] = federation::headline_json(view.model);
-  document["by_settings"] = {{"hospitals", to_json(view.record.delta, view.budgets)["hospitals"]},
+  document["by_settings"] = {{"hospitals", to_json(view.record, view.budgets)["hospitals"]},
                              {"remark", by_settings_remark}};
   document["curves"] = curves_json(view.plot);
+  HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
+  document["attendance"] = rounds_json(view.record, {}, metrics);
   print_either(flags.json, document,
                planned + reported_text(reported, flags.verbose) + closing_lines(view, flags));
   return {};
 }
 
-Status show_view(const RunView& view, const BudgetFlags& flags) {
+Status show_view(const std::filesystem::path& folder, const RunView& view,
+                 const BudgetFlags& flags) {
   HIPPOCRYPT_TRY(const auto answers, answer(flags.what_if, view.record, view.budgets));
   const bool asks = flags.what_if.asks();
   HIPPOCRYPT_TRY_VOID(write_pictures(view, flags));
   if (flags.json) {
     auto document = flags.statement ? statement_json(view.model, view.record, view.budgets)
-                                    : to_json(view.record.delta, view.budgets);
+                                    : to_json(view.record, view.budgets);
     document["privacy"] = federation::headline_json(view.model);
-    if (!flags.statement) document["dp_forward"] = forward_json(view.forward);
+    if (!flags.statement) {
+      document["dp_forward"] = forward_json(view.forward);
+      HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
+      document["attendance"] = rounds_json(view.record, view.budgets, metrics);
+    }
     if (!flags.statement && !asks) document["curves"] = curves_json(with_few_curves(view.plot));
     if (asks) document["what_if"] = answers.json;
     print_result(document);
@@ -227,7 +239,7 @@ Status show_budget(const BudgetFlags& flags) {
     question.target_epsilon = flags.what_if.target_epsilon;
     return show_plan(question, flags.json);
   }
-  if (flags.accounts) return show_accounts(flags.question.delta, flags.json, flags.verbose);
+  if (flags.accounts) return show_accounts(flags.json, flags.verbose);
   if (!flags.run.has_value()) {
     return Error{Errc::invalid_config, "name a run or give --plan; see hippocrypt budget --help"};
   }
@@ -239,7 +251,7 @@ Status show_budget(const BudgetFlags& flags) {
   if (flags.watch) return watch_ledgers(folder, flags);
   RunView view{record, {}, {}};
   if (!has_no_ledgers(record)) {
-    HIPPOCRYPT_TRY(view, read_view(folder, flags, {}));
+    HIPPOCRYPT_TRY(view, read_view(folder, flags));
   }
   if (flags.statement) {
     HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));
@@ -247,7 +259,7 @@ Status show_budget(const BudgetFlags& flags) {
   } else {
     view.model = statement_of_run(record, folder);
   }
-  return show_view(view, flags);
+  return show_view(folder, view, flags);
 }
 
 void add_flags(CLI::App& command, BudgetFlags& flags) {

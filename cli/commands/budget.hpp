@@ -31,7 +31,7 @@ Status show_plan(const PlanQuestion& question, bool as_json);
 /// unit, epsilon, steps, runs[{run, rounds, steps, epsilon, last_charge}]}]}, where a run's epsilon
 /// is that of its cohort after it; each account also has its `cohorts`. Errors: out_of_range
 /// (delta), those of ledger_home and of reading a ledger.
-Status show_accounts(double delta, bool as_json, bool lists_rounds);
+Status show_accounts(bool as_json, bool lists_rounds);
 
 /// `model` is the statement of the run's adapter.
 std::string statement_text(const privacy::Statement& model, const federation::RunRecord& record,

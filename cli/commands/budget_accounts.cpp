@@ -19,14 +19,18 @@
 namespace hippocrypt::cli {
 namespace {
 
-/// The limit names its delta unless the epsilon beside it has the same one.
-std::string limit_cell(const std::optional<double>& limit, double limit_delta, double delta) {
-  if (!limit) return "not recorded";
-  return limit_delta == delta ? budget_text(*limit) : privacy::limit_text(*limit, limit_delta);
+std::string spent_cell_of(const privacy::BudgetReportRow& event,
+                          const privacy::BudgetReport& report) {
+  std::optional<privacy::Collusion> second = report.collusion;
+  if (second) second->epsilon = event.collusion_epsilon;
+  return privacy::spent_cell({event.epsilon, second});
 }
 
-std::string left_cell(const std::optional<double>& limit, double epsilon) {
-  return limit ? budget_figure(left_of(*limit, epsilon)) : "-";
+/// Returns the limit of the event's time, with its delta unless that is the usual one.
+std::string limit_then(const privacy::BudgetReportRow& event) {
+  if (!event.limit) return "not recorded";
+  return event.delta == usual_delta ? budget_text(*event.limit)
+                                    : privacy::limit_text(*event.limit, event.delta);
 }
 
 std::string account_run_table(const std::vector<AccountHistory>& accounts) {
@@ -42,9 +46,9 @@ std::string account_run_table(const std::vector<AccountHistory>& accounts) {
     for (const CohortHistory& cohort : account.cohorts) {
       for (const AccountRun& run : cohort.runs) {
         table.add_row({account.hospital, run.run, std::to_string(run.rounds),
-                       std::to_string(run.steps), privacy::spent_cell({run.epsilon, run.collusion}),
-                       utc_text(run.last_charge), cohort.report.cohort,
-                       limit_cell(run.limit, run.limit_delta, cohort.report.delta)});
+                       std::to_string(run.steps), spent_cell_of(run.last_charge, cohort.report),
+                       utc_text(run.last_charge.unix_time_s), cohort.report.cohort,
+                       limit_then(run.last_charge)});
       }
     }
   }
@@ -60,12 +64,13 @@ std::string cohort_table(const std::vector<AccountHistory>& accounts) {
                    {"at delta", Align::right}}};
   for (const AccountHistory& account : accounts) {
     for (const CohortHistory& cohort : account.cohorts) {
-      const privacy::Guarantee& spent = cohort.at_limit_delta;
-      table.add_row({cohort.report.cohort, account.hospital,
-                     privacy::spent_cell({spent.epsilon, spent.collusion}),
-                     limit_cell(cohort.limit, cohort.limit_delta, cohort.limit_delta),
-                     left_cell(cohort.limit, spent.epsilon),
-                     fmt::format("{:g}", cohort.limit_delta)});
+      const privacy::BudgetReport& report = cohort.report;
+      table.add_row(
+          {report.cohort, account.hospital,
+           privacy::spent_cell({report.spent.epsilon, report.collusion}),
+           cohort.limit ? budget_text(*cohort.limit) : "not recorded",
+           cohort.limit ? budget_figure(left_of(*cohort.limit, report.spent.epsilon)) : "-",
+           fmt::format("{:g}", report.delta)});
     }
   }
   return table.str();
@@ -81,21 +86,25 @@ std::string account_round_table(const std::vector<AccountHistory>& accounts) {
                    {"left then", Align::right}}};
   for (const AccountHistory& account : accounts) {
     for (const CohortHistory& cohort : account.cohorts) {
-      for (const privacy::BudgetReportRow& row : cohort.report.rows) {
-        auto second = cohort.report.collusion;
-        if (second) second->epsilon = row.collusion_epsilon;
-        std::string round = std::to_string(row.round);
-        if (row.mechanism != privacy::Mechanism::poisson_sampled_gaussian)
-          round = fmt::format("({}) {}", row.phase(), round);
-        table.add_row(
-            {cohort.report.cohort, account.hospital, row.run, round,
-             privacy::spent_cell({row.epsilon, second}),
-             limit_cell(row.limit, row.limit_delta, cohort.report.delta),
-             row.limit_delta == cohort.report.delta ? left_cell(row.limit, row.epsilon) : "-"});
+      for (const privacy::BudgetReportRow& event : cohort.report.history) {
+        std::string round = event.label();
+        if (event.kind == privacy::AccountEvent::round &&
+            event.mechanism != privacy::Mechanism::poisson_sampled_gaussian)
+          round = fmt::format("({}) {}", event.phase(), round);
+        table.add_row({cohort.report.cohort, account.hospital, event.run, round,
+                       spent_cell_of(event, cohort.report), limit_then(event), left_cell(event)});
       }
     }
   }
   return table.str();
+}
+
+/// A raise has a remark of its own, which also covers new cohorts and the second epsilon.
+bool is_raise(const privacy::BudgetReportRow& event, const CohortHistory& cohort) {
+  return event.kind == privacy::AccountEvent::limit &&
+         std::ranges::any_of(cohort.raises, [&event](const RecordedRaise& raise) {
+           return raise.row == event.id && !raise.is_collusion;
+         });
 }
 
 std::string account_remarks(const AccountHistory& account) {
@@ -116,20 +125,23 @@ std::string account_remarks(const AccountHistory& account) {
           fmt::format("{}: at {} UTC, the run {} {}\n", account.hospital,
                       utc_text(raise.unix_time_s), raise.run, federation::raise_words(raise));
     }
+    for (const privacy::BudgetReportRow& event : report.history) {
+      if (!event.is_charge() && !is_raise(event, cohort))
+        remarks += reason_line(account.hospital, event);
+    }
     if (report.evaluation.rows.empty()) continue;
     remarks += fmt::format(
         "{}: {} in all{}; {}\n", account.hospital, privacy::spent_text({report.spent.epsilon}),
         report.names_cohort() ? " on the cohort " + report.cohort : "", report.evaluation_remark());
   }
-  if (account.report.collusion)
-    remarks +=
-        fmt::format("{}: {}\n", account.hospital, collusion_remark(*account.report.collusion));
+  if (const auto second = account.collusion())
+    remarks += fmt::format("{}: {}\n", account.hospital, collusion_remark(*second));
   name_all("patients who are in other cohorts under other IDs may have joined",
            account.overlaps.doubtful_cohorts);
   if (account.epsilon_of_all_cohorts) {
     remarks += fmt::format(
         "{}: {}\n", account.hospital,
-        privacy::all_cohorts_remark(*account.epsilon_of_all_cohorts, account.report.delta));
+        privacy::all_cohorts_remark(*account.epsilon_of_all_cohorts, account.costliest().delta));
   }
   if (const std::string withdrawals = withdrawals_text(account.withdrawals); !withdrawals.empty())
     remarks += fmt::format("{}: {}\n", account.hospital, withdrawals);
@@ -137,8 +149,7 @@ std::string account_remarks(const AccountHistory& account) {
 }
 
 std::string accounts_text(const std::filesystem::path& home,
-                          const std::vector<AccountHistory>& accounts, double delta,
-                          bool lists_rounds) {
+                          const std::vector<AccountHistory>& accounts, bool lists_rounds) {
   if (accounts.empty()) return "no hospital has an account in " + home.string() + '\n';
   std::string text = account_run_table(accounts) + '\n';
   if (lists_rounds) text += account_round_table(accounts) + '\n';
@@ -148,25 +159,30 @@ std::string accounts_text(const std::filesystem::path& home,
          fmt::format(
              "epsilon adds up over all runs on a cohort; delta {:g} where no other is named{}\n"
              "accounts: {}\n",
-             delta, lists_rounds ? "" : "; --verbose lists the rounds", home.string());
+             usual_delta, lists_rounds ? "" : "; --verbose lists the rounds", home.string());
 }
 
 }  // namespace
 
-Status show_accounts(double delta, bool as_json, bool lists_rounds) {
+Status show_accounts(bool as_json, bool lists_rounds) {
   HIPPOCRYPT_TRY(const auto home, federation::ledger_home({}));
-  HIPPOCRYPT_TRY(const auto accounts, read_account_histories(home, delta));
+  HIPPOCRYPT_TRY(const auto accounts, read_account_histories(home));
   auto list = nlohmann::ordered_json::array();
-  for (const AccountHistory& account : accounts) list.push_back(to_json(account));
+  // An epsilon also holds at any larger delta.
+  double largest_delta = accounts.empty() ? usual_delta : 0;
+  for (const AccountHistory& account : accounts) {
+    list.push_back(to_json(account));
+    largest_delta = std::max(largest_delta, account.costliest().delta);
+  }
   HIPPOCRYPT_TRY(const auto without_account, privacy::withdrawal_history(home, {}));
   std::string text = withdrawals_text(without_account);
   if (!text.empty()) text = "without an account: " + text + '\n';
   print_either(as_json,
                {{"home", home.string()},
-                {"delta", delta},
+                {"delta", largest_delta},
                 {"accounts", std::move(list)},
                 {"withdrawals_without_account", to_json(without_account)}},
-               accounts_text(home, accounts, delta, lists_rounds) + text);
+               accounts_text(home, accounts, lists_rounds) + text);
   return {};
 }
 

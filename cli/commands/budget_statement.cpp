@@ -184,8 +184,8 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
                                       ", if each unit were used once in 1/q steps instead"});
   table.add_row({"total delta", privacy::delta_text(report.delta_total) +
                                     ", including the chance that a batch exceeds a step"});
-  table.add_row({"budget", fmt::format("{} at delta {:g}", epsilon_text(report.budget),
-                                       report.limit_delta.value_or(report.delta))});
+  table.add_row(
+      {"budget", fmt::format("{} at delta {:g}", epsilon_text(report.budget), report.delta)});
   table.add_row({"last charge", date_of(last.unix_time_s)});
   table.add_row({"ledger head", to_hex(budget.head)});
   std::string text =
@@ -296,7 +296,7 @@ ordered_json statement_json(const privacy::Statement& model, const federation::R
     one["has_scored"] = own.has_scored;
     one["cohort"] = report.cohort;
     one["other_cohorts"] = report.other_cohorts;
-    one["budget_delta"] = report.limit_delta.value_or(report.delta);
+    one["budget_delta"] = report.delta;
     if (budget.last.has_value()) {
       const privacy::LedgerEntry& last = *budget.last;
       ordered_json mechanisms = ordered_json::array();

@@ -41,7 +41,7 @@ std::string add_collusion_after(privacy::SampledGaussian more, const federation:
   for (const auto& event : report.events(true)) account.add(event);
   more.noise_multiplier = record.sharing.share_multiplier(more.noise_multiplier);
   account.add(more);
-  const double epsilon = std::max(account.spent(record.delta).epsilon, report.evaluation.epsilon);
+  const double epsilon = std::max(account.spent(report.delta).epsilon, report.evaluation.epsilon);
   json[key] = epsilon;
   const bool is_over = report.collusion && epsilon > report.collusion->budget;
   return fmt::format("; if all other hospitals collude, that makes {}{}",
@@ -56,7 +56,10 @@ void add_rounds(double target, const federation::RunRecord& record, const Hospit
   for (const auto& event : budget.report.events()) account.add(event);
   privacy::SampledGaussian round{record.sampling_rate, record.noise_multiplier,
                                  record.steps_per_round, replaces(budget.report)};
-  const std::uint64_t rounds = account.rounds_that_fit(round, record.delta, target);
+  // An evaluation of other patients may exceed the target, although it is not among the events.
+  const std::uint64_t rounds = budget.report.spent.epsilon > target
+                                   ? 0
+                                   : account.rounds_that_fit(round, budget.report.delta, target);
   json["rounds_that_fit"] = rounds;
   round.steps *= rounds;
   const std::string second =
@@ -75,7 +78,7 @@ Status add_sigma(std::uint64_t rounds, const federation::RunRecord& record,
     return Error{Errc::invalid_config,
                  fmt::format("--sigma-for-rounds: {} has no budget to keep to", budget.name)};
   }
-  const privacy::NoiseTarget target{report.budget, record.delta, record.sampling_rate,
+  const privacy::NoiseTarget target{report.budget, report.delta, record.sampling_rate,
                                     rounds * record.steps_per_round, replaces(report)};
   const auto sigma =
       privacy::noise_multiplier_for(target, privacy::Accountant::smaller, report.events());

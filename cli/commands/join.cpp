@@ -9,6 +9,7 @@
 #include "app/inference/session/adapter_source.hpp"
 #include "app/preflight/site_preflight.hpp"
 #include "app/records/runs/brief_summary.hpp"
+#include "app/records/runs/budget_tables.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "app/records/runs/run_summary.hpp"

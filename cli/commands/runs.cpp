@@ -86,13 +86,14 @@ std::string time_text(std::int64_t unix_time_s) {
 /// What its ledgers say of a run whose metrics lack charges: one that was stopped within a round,
 /// or is in its first.
 void follow_ledgers(RunSummary& run, const std::filesystem::path& folder) {
-  const auto budgets = read_budgets(folder, run.record, {.most_pld_rows = 1});
+  const auto budgets = read_budgets(folder, run.record);
   if (!budgets) return;  // `budget` says what is wrong
   auto& record = run.record;
   for (const HospitalBudget& budget : *budgets) {
     const auto hospital =
         std::find_if(record.hospitals.begin(), record.hospitals.end(),
                      [&](const auto& entry) { return entry.name == budget.name; });
+    if (budget.report.after_run(record.run) == nullptr) continue;
     hospital->epsilon = budget.report.spent.epsilon;
     hospital->collusion = budget.report.collusion;
     std::uint64_t steps = 0;

@@ -10,6 +10,7 @@
 
 #include "app/compare/alone_comparison.hpp"
 #include "app/records/runs/brief_summary.hpp"
+#include "app/records/runs/budget_tables.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "app/records/runs/run_summary.hpp"
 #include "base/text_table.hpp"

@@ -79,7 +79,7 @@ Result<Shown> show_budget(Tour& tour) {
   Shown shown{
       "Epsilon measures how much of its patients' privacy a hospital has spent.\n"
       "A hospital writes each step into its ledger first, and stops at its budget.\n",
-      to_json(held.record.delta, held.budgets)};
+      to_json(held.record, held.budgets)};
   shown.figures["unit"] = to_string(held.budgets.front().report.unit);
   shown.figures["relation"] = relation_of(held.budgets);
   for (const HospitalBudget& budget : held.budgets) {

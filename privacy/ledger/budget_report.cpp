@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 
 #include <fmt/core.h>
 
@@ -14,13 +15,6 @@
 
 namespace hippocrypt::privacy {
 namespace {
-
-/// Whether `entry` pays for another lot of the round that is shown.
-bool goes_on(const BudgetReportRow& shown, const LedgerEntry& entry) {
-  return shown.run == entry.run && shown.hospital == entry.hospital && shown.round == entry.round &&
-         shown.event().step() == entry.event().step() && shown.sharing == entry.sharing &&
-         shown.roster == entry.roster;
-}
 
 /// What another round like the last one costs at most: all its steps with the least of its noise.
 LedgerEntry last_round(LedgerEntry round, const std::vector<BudgetReportRow>& rows) {
@@ -40,121 +34,77 @@ void add_variant(StepVariants& variants, const LedgerEntry& entry) {
   variants.noises.emplace(to_string(entry.noise));
 }
 
-void add_report_row(std::vector<BudgetReportRow>& rows, const LedgerRow& row,
-                    const std::string& cohort) {
-  const LedgerEntry& entry = row.entry;
-  if (rows.empty() || is_evaluation(entry) || !goes_on(rows.back(), entry)) {
-    rows.push_back({row.id, entry.run, entry.hospital, entry.round, entry.sampling_rate,
-                    entry.noise_multiplier, 0, entry.unix_time_s, 0, 0, std::nullopt,
-                    entry.event().replaces, entry.sharing, entry.roster});
-  }
-  BudgetReportRow& shown = rows.back();
-  shown.id = row.id;
-  shown.mechanism = entry.mechanism;
-  shown.steps += entry.steps;
-  shown.unix_time_s = entry.unix_time_s;
-  shown.limit = limit_in(entry, cohort);
-  shown.limit_delta = entry.delta;
-}
-
 /// Returns the evaluations that add to the epsilon of training.
 std::span<const BudgetReportRow> sequential_evaluations(const BudgetReport& report) {
   if (report.evaluation.is_parallel) return {};
   return report.evaluation.rows;
 }
 
-/// Fills the epsilons of all rows.
-void account(BudgetReport& report, double delta, const BudgetReportOptions& options) {
-  std::vector<BudgetReportRow>& rows = report.rows;
-  std::span<const BudgetReportRow> evaluations = sequential_evaluations(report);
-  RdpAccountant rdp;
-  BudgetAccountant both{options.workspace};
-  const std::size_t stride = 1 + rows.size() / std::max<std::size_t>(options.most_pld_rows, 1);
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    BudgetReportRow& row = rows[i];
-    for (; !evaluations.empty() && evaluations.front().id < row.id;
-         evaluations = evaluations.subspan(1)) {
-      rdp.add(evaluations.front().event());
-      both.add(evaluations.front().event());
-    }
-    rdp.add(row.event());
-    both.add(row.event());
-    row.epsilon = row.rdp = rdp.epsilon(delta).epsilon;
-    const bool is_tight = (rows.size() - 1 - i) % stride == 0;
-    if (!is_tight) continue;
-    const SpentEpsilon spent = both.spent(delta);
-    row.pld = spent.pld;
-    row.epsilon = spent.epsilon;
-  }
-  // What was spent before a row is at most what was spent with it.
-  for (std::size_t i = rows.size(); i-- > 1;) {
-    if (!rows[i - 1].pld.has_value()) {
-      rows[i - 1].epsilon = std::min(rows[i - 1].rdp, rows[i].epsilon);
-    }
-  }
-}
-
-/// Fills the second epsilons of all rows, after the first.
-void account_collusion(BudgetReport& report, const BudgetReportOptions& options) {
-  BudgetReport alone = report;
-  for (BudgetReportRow& row : alone.rows)
-    row.noise_multiplier = row.collusion_event().noise_multiplier;
-  if (report.collusion) account(alone, report.delta, options);
-  for (std::size_t i = 0; i < report.rows.size(); ++i)
-    report.rows[i].collusion_epsilon = alone.rows[i].epsilon;
-}
-
-/// Takes only the rows of that cohort.
-BudgetReport cohort_report(std::span<const LedgerRow> rows, const CohortLimit& own,
-                           PrivacyUnit unit, double delta, const BudgetReportOptions& options) {
-  const double budget = own.limit;
-  BudgetReport report;
-  report.cohort = own.cohort;
-  report.delta = delta;
-  report.budget = budget;
-  report.unit = unit;
+void describe_steps(std::span<const LedgerRow> rows, BudgetReport& report) {
   report.counts = count_steps(rows);
-  LedgerAccountant accountant{options.workspace};
   for (const LedgerRow& row : rows) {
-    const LedgerEntry& entry = row.entry;
-    if (!spends_budget(entry)) continue;
-    if (entry.unit != unit) {
-      report.steps_of_other_unit += entry.steps;
-      continue;
+    if (!spends_budget(row.entry)) continue;
+    if (row.entry.unit == report.unit) {
+      add_variant(report.variants, row.entry);
+    } else {
+      report.steps_of_other_unit += row.entry.steps;
     }
-    accountant.add(entry);
-    add_variant(report.variants, entry);
-    add_report_row(is_evaluation(entry) ? report.evaluation.rows : report.rows, row, own.cohort);
   }
-  if (!report.evaluation.rows.empty()) {
-    report.evaluation.epsilon = accountant.evaluation_epsilon(delta);
-    report.evaluation.is_parallel = accountant.is_parallel();
-    report.evaluation.sequential_epsilon = accountant.sequential_epsilon(delta);
-    if (accountant.has_shared_noise())
-      report.evaluation.sequential_collusion_epsilon =
-          accountant.sequential_collusion_epsilon(delta);
+}
+
+EvaluationSpending evaluation_spending(BudgetHistory& history, double delta) {
+  EvaluationSpending spending;
+  for (const BudgetReportRow& event : history.events) {
+    if (event.kind == AccountEvent::evaluation) spending.rows.push_back(event);
   }
-  account(report, delta, options);
-  report.spent = accountant.spent(delta);
-  report.collusion = accountant.collusion(delta);
-  if (report.collusion) report.collusion->budget = options.collusion_budget;
-  account_collusion(report, options);
+  if (spending.rows.empty()) return spending;
+  LedgerAccountant& accountant = history.accountant;
+  spending.epsilon = accountant.evaluation_epsilon(delta);
+  spending.is_parallel = accountant.is_parallel();
+  spending.sequential_epsilon = accountant.sequential_epsilon(delta);
+  if (accountant.has_shared_noise())
+    spending.sequential_collusion_epsilon = accountant.sequential_collusion_epsilon(delta);
+  return spending;
+}
+
+/// Takes only the rows of that cohort. `delta` and `given` hold where they record none.
+BudgetReport cohort_report(std::span<const LedgerRow> rows, const CohortLimit& given,
+                           PrivacyUnit unit, double delta) {
+  BudgetHistory history = budget_history(rows, given.cohort, unit);
+  LedgerAccountant& accountant = history.accountant;
+  BudgetReport report;
+  report.cohort = given.cohort;
+  report.unit = unit;
+  report.delta = history.events.empty() ? delta : history.events.back().delta;
+  const RecordedLimits limits{rows};
+  report.budget = limits.of(given.cohort).value_or(given.limit);
+  const double collusion_budget = limits.collusion_of(given.cohort).value_or(given.collusion_limit);
+  describe_steps(rows, report);
+  report.evaluation = evaluation_spending(history, report.delta);
+  report.history = std::move(history.events);
+  std::ranges::copy_if(report.history, std::back_inserter(report.rows),
+                       [](const auto& event) { return event.kind == AccountEvent::round; });
+  report.spent = accountant.spent(report.delta);
+  report.collusion = accountant.collusion(report.delta);
+  if (report.collusion) report.collusion->budget = collusion_budget;
   report.steps = accountant.training_steps();
-  report.remaining = std::max(0.0, budget - report.spent.epsilon);
-  report.delta_total = delta_with_overflow(rows, delta);
+  report.remaining = std::max(0.0, report.budget - report.spent.epsilon);
+  report.delta_total = report.history.empty() ? delta : report.history.back().delta_total;
   if (!report.rows.empty()) {
     const auto last = std::ranges::find(rows, report.rows.back().id, &LedgerRow::id);
-    report.rounds_that_fit = accountant.rounds_that_fit(last_round(last->entry, report.rows), delta,
-                                                        budget, options.collusion_budget);
+    report.rounds_that_fit = accountant.rounds_that_fit(
+        last_round(last->entry, report.rows), report.delta, report.budget, collusion_budget);
   }
   return report;
 }
 
 }  // namespace
 
-const char* BudgetReportRow::phase() const {
-  if (mechanism == Mechanism::token_count_gaussian) return "token counts";
-  return mechanism == Mechanism::second_moment_gaussian ? "second moments" : "gradients";
+const BudgetReportRow* BudgetReport::after_run(const std::string& run) const {
+  const auto found = std::ranges::find_last_if(history, [&](const BudgetReportRow& event) {
+    return event.is_charge() && event.run == run && event.id <= last_row_of_run;
+  });
+  return found.empty() ? nullptr : &found.front();
 }
 
 bool BudgetReport::has_phases() const {
@@ -185,6 +135,8 @@ std::string BudgetReport::evaluation_remark() const {
                                  count == 1 ? "" : "s");
   if (rows.empty()) return text;
   if (!evaluation.is_parallel) return text + composition_remark(std::nullopt);
+  const auto is_of_last_run = [this](const auto& event) { return event.run == history.back().run; };
+  if (std::ranges::all_of(history, is_of_last_run)) return text + parallel_remark;
   return text + composition_remark(evaluation.sequential_epsilon) +
          collusion_suffix(evaluation.sequential_collusion_epsilon.value_or(std::nan("")));
 }
@@ -213,12 +165,10 @@ Status check_report_terms(double delta, double budget) {
 Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit unit, double delta,
                                    double budget, const BudgetReportOptions& options) {
   HIPPOCRYPT_TRY_VOID(check_report_terms(delta, budget));
-  const RecordedLimits limits =
-      options.takes_recorded_limit ? RecordedLimits{rows} : RecordedLimits{};
   std::vector<BudgetReport> reports;
   for (const std::string& cohort : options.cohorts.empty() ? cohorts_in(rows) : options.cohorts) {
-    const CohortLimit own{cohort, limits.of(cohort).value_or(budget)};
-    reports.push_back(cohort_report(rows_of_cohort(rows, cohort), own, unit, delta, options));
+    const CohortLimit given{cohort, budget, options.collusion_budget};
+    reports.push_back(cohort_report(rows_of_cohort(rows, cohort), given, unit, delta));
   }
   BudgetReport worst = *std::ranges::max_element(
       reports, {}, [](const BudgetReport& one) { return one.spent.epsilon; });
@@ -231,7 +181,6 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
   worst.other_cohorts = cohorts_in(rows);
   std::erase(worst.other_cohorts, worst.cohort);
   if (std::ranges::none_of(rows, spends_budget, &LedgerRow::entry)) worst.other_cohorts.clear();
-  if (limits.delta_of(worst.cohort) != delta) worst.limit_delta = limits.delta_of(worst.cohort);
   return worst;
 }
 

@@ -1,10 +1,9 @@
 #pragma once
-// What a ledger says: epsilon after every round, for the `budget` command and the privacy
+// What a ledger says: a cohort's history with its totals, for the `budget` command and the privacy
 // statement.
 
 #include <cstdint>
 #include <limits>
-#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -13,46 +12,12 @@
 
 #include "hippocrypt/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
+#include "privacy/ledger/budget_history.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 #include "privacy/ledger/withdrawal_rows.hpp"
 
 namespace hippocrypt::privacy {
-
-/// One round of a run: its lots' rows, as far as they follow each other and have the same
-/// constants, and what had been spent on the account after them.
-struct BudgetReportRow {
-  std::uint64_t id;  ///< of the last of its rows
-  std::string run;
-  std::string hospital;
-  std::uint64_t round;
-  double sampling_rate;
-  double noise_multiplier;
-  std::uint64_t steps;
-  std::int64_t unix_time_s;  ///< of the last of its rows
-  /// Of this row and all before it, at the report's delta: the smaller of the two below.
-  double epsilon = 0;
-  double rdp = 0;
-  std::optional<double> pld;  ///< nothing where it was not computed
-  bool replaces = false;
-  NoiseSharing sharing = {};
-  Hash256 roster{};
-  double collusion_epsilon = 0;      ///< It equals `epsilon` until the first row with shared noise.
-  std::optional<double> limit = {};  ///< of that time; nothing in rows of earlier releases
-  double limit_delta = 0;            ///< at which that limit held
-  Mechanism mechanism = Mechanism::poisson_sampled_gaussian;
-
-  /// Returns what the steps released: "token counts", "second moments" or "gradients".
-  const char* phase() const;
-  SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps, replaces}; }
-  SampledGaussian collusion_event() const {
-    return {sampling_rate, sharing.share_multiplier(noise_multiplier), steps, replaces};
-  }
-  /// A round is several rows where sigma follows a schedule.
-  bool is_of_the_round_of(const BudgetReportRow& other) const {
-    return run == other.run && hospital == other.hospital && round == other.round;
-  }
-};
 
 /// The ways in which an account's steps were taken, each named once.
 struct StepVariants {
@@ -61,7 +26,7 @@ struct StepVariants {
 
 /// What private evaluations have spent. BudgetReport::spent includes it.
 struct EvaluationSpending {
-  std::vector<BudgetReportRow> rows;  ///< without epsilons
+  std::vector<BudgetReportRow> rows;  ///< are those events of the history
   double epsilon = 0;                 ///< of these rows alone
   bool is_parallel = false;           ///< their patients were never trained on
   double sequential_epsilon = 0;      ///< of the account, for a patient who was on both sides
@@ -70,11 +35,12 @@ struct EvaluationSpending {
 
 struct BudgetReport {
   std::string cohort = first_cohort;  ///< that the rows and figures are of
-  std::vector<BudgetReportRow> rows;  ///< of training
+  std::vector<BudgetReportRow> history;
+  std::vector<BudgetReportRow> rows;  ///< are the history's rounds of training
   EvaluationSpending evaluation;
   PrivacyUnit unit = PrivacyUnit::patient;
   SpentEpsilon spent;
-  double delta = 0;
+  double delta = 0;        ///< of the last event, and of `budget`
   double delta_total = 0;  ///< delta_with_overflow()
   double budget = 0;
   double remaining = 0;               ///< max(0, budget - spent)
@@ -86,12 +52,16 @@ struct BudgetReport {
   StepVariants variants;
   std::optional<Collusion> collusion = {};
   std::vector<std::string> other_cohorts = {};  ///< of the account, which no figure counts
-  /// Holds the delta of `budget` if it is not `delta`.
-  std::optional<double> limit_delta = {};
+  /// Holds the cohort's latest event if the report ends before it; the reader of a run fills it in.
+  std::optional<BudgetReportRow> today = {};
+  /// Holds the ID of the last row that the run charged; the reader of a run fills it in.
+  std::uint64_t last_row_of_run = UINT64_MAX;
   WithdrawalHistory withdrawals = {};  ///< of all cohorts; the reader of an account fills it in
   /// Holds epsilon_of_all_cohorts, which the reader of an account with doubtful IDs fills in.
   std::optional<double> epsilon_if_ids_changed = {};
 
+  /// Returns the run's last charge, or null if it has charged nothing.
+  const BudgetReportRow* after_run(const std::string& run) const;
   /// Returns whether any row released something other than gradients.
   bool has_phases() const;
   /// Returns whether the figures must name their cohort, because the account has further ones.
@@ -106,13 +76,9 @@ struct BudgetReport {
 };
 
 struct BudgetReportOptions {
-  /// The tight figure is computed for at most this many rows, evenly spread and with the last.
-  std::size_t most_pld_rows = 256;
-  /// Shared by reports on accounts that are alike.
-  std::shared_ptr<PldWorkspace> workspace = std::make_shared<PldWorkspace>();
+  /// Holds for a cohort whose rows record no such limit.
   double collusion_budget = std::numeric_limits<double>::infinity();
   std::vector<std::string> cohorts = {};  ///< to choose from; empty: all of the ledger
-  bool takes_recorded_limit = false;      ///< A cohort's own limit then replaces the given budget.
 };
 
 /// Errors: out_of_range (delta not in (0, 1), budget not above 0).
@@ -120,7 +86,8 @@ Status check_report_terms(double delta, double budget);
 
 /// The account of `unit` from the ledger's rows, whatever data set they are of. Of several
 /// cohorts, it is that of the one which has spent the most, with the largest second epsilon and
-/// total delta and the fewest rounds left of all. Errors: out_of_range (delta, budget).
+/// total delta and the fewest rounds left of all. `delta` and `budget` hold where the rows record
+/// none. Errors: out_of_range (delta, budget).
 Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit unit, double delta,
                                    double budget, const BudgetReportOptions& options = {});
 

@@ -65,9 +65,10 @@ std::optional<double> RecordedLimits::of(const std::string& cohort) const {
   return found == limits_.end() ? std::nullopt : std::optional{found->second.epsilon};
 }
 
-std::optional<double> RecordedLimits::delta_of(const std::string& cohort) const {
+std::optional<double> RecordedLimits::collusion_of(const std::string& cohort) const {
   const auto found = limits_.find(cohort);
-  return found == limits_.end() ? std::nullopt : std::optional{found->second.delta};
+  if (found == limits_.end() || std::isinf(found->second.collusion)) return std::nullopt;
+  return found->second.collusion;
 }
 
 std::vector<CohortLimit> RecordedLimits::for_run(std::span<const std::string> cohorts,

@@ -41,7 +41,8 @@ class RecordedLimits {
   void add(const LedgerEntry& entry);
 
   std::optional<double> of(const std::string& cohort) const;
-  std::optional<double> delta_of(const std::string& cohort) const;
+  /// Returns the limit on the second epsilon, if the cohort has a finite one.
+  std::optional<double> collusion_of(const std::string& cohort) const;
   /// Returns the limits under which a run is charged. A stated budget becomes the limit of all its
   /// cohorts. A default changes no finite limit, and gives a new cohort at most the newest one.
   /// The same holds for `collusion_budget`, which is stated if it is finite.

@@ -34,6 +34,13 @@ void LedgerAccountant::add(const LedgerEntry& entry) {
   if (own_) own_->add(entry.collusion_event(), is_evaluation(entry));
 }
 
+bool LedgerAccountant::begins_overlap(const LedgerEntry& entry) const {
+  if (!is_parallel() || training_steps() == 0) return false;
+  Splits with_entry = splits_;
+  with_entry.add(entry);
+  return !with_entry.are_alike();
+}
+
 SpentEpsilon LedgerAccountant::spent_in(Accounts& accounts, double delta) const {
   if (!accounts.training || !splits_.are_alike()) return accounts.all.spent(delta);
   const SpentEpsilon trained = accounts.training->spent(delta);
@@ -60,10 +67,8 @@ std::uint64_t LedgerAccountant::rounds_that_fit(const LedgerEntry& round, double
                                                 double budget, double collusion_budget) {
   const std::uint64_t first = account_for(round).rounds_that_fit(round.event(), delta, budget);
   if (std::isinf(collusion_budget) || (!own_ && !round.sharing.is_shared())) return first;
-  // Such budgets lie in the hundreds, where the RDP figure would leave out many rounds.
-  constexpr double tight_up_to = 1e4;
-  return std::min(first, collusion_account_for(round).rounds_that_fit(
-                             round.collusion_event(), delta, collusion_budget, tight_up_to));
+  return std::min(first, collusion_account_for(round).rounds_that_fit(round.collusion_event(),
+                                                                      delta, collusion_budget));
 }
 
 }  // namespace hippocrypt::privacy

@@ -4,7 +4,6 @@
 // From the first row with shared noise on, all rows are also composed with only the noise that the
 // hospital itself has added.
 
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,15 +17,17 @@ namespace hippocrypt::privacy {
 /// Takes only entries for which spends_budget() holds. It is not thread-safe.
 class LedgerAccountant {
  public:
-  explicit LedgerAccountant(
-      const std::shared_ptr<PldWorkspace>& workspace = std::make_shared<PldWorkspace>())
-      : whole_{BudgetAccountant{workspace}, BudgetAccountant{workspace}} {}
-
   void add(const LedgerEntry& entry);
 
   std::uint64_t training_steps() const { return whole_.all.steps() - whole_.evaluation.steps(); }
   /// Returns whether there are evaluations, and no training step can have seen their patients.
   bool is_parallel() const { return whole_.training && splits_.are_alike(); }
+
+  /// Returns whether `entry` divides the patients so that earlier evaluations begin to add to
+  /// earlier training.
+  bool begins_overlap(const LedgerEntry& entry) const;
+  /// Takes account of that division alone, as add() does before it charges.
+  void add_split(const LedgerEntry& entry) { splits_.add(entry); }
 
   SpentEpsilon spent(double delta) { return spent_in(whole_, delta); }
   bool has_shared_noise() const { return own_.has_value(); }

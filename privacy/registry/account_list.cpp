@@ -17,15 +17,16 @@ std::vector<std::string> account_names(const std::filesystem::path& home) {
   return names;
 }
 
-Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& home, double delta) {
-  HIPPOCRYPT_TRY_VOID(check_report_terms(delta, 1));
+Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& home) {
   std::vector<AccountSummary> accounts;
   for (const std::string& name : account_names(home)) {
     HIPPOCRYPT_TRY(const auto ledger,
                    Ledger::open_to_read(HospitalAccount::ledger_file(home, name)));
-    const Guarantee spent = guarantee_of(ledger.rows(), delta);
+    const auto rows = ledger.rows();
+    const Guarantee spent =
+        rows.empty() ? Guarantee{} : guarantee_of(rows, rows.back().entry.delta);
     accounts.push_back({name, spent.unit, spent.epsilon, spent.steps.all, spent.collusion,
-                        cohorts_in(ledger.rows()).size(), spent.cohort});
+                        cohorts_in(rows).size(), spent.cohort});
   }
   return accounts;
 }

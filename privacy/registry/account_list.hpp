@@ -26,9 +26,8 @@ struct AccountSummary {
 /// Returns the names of the accounts in alphabetical order; none if the home does not exist.
 std::vector<std::string> account_names(const std::filesystem::path& home);
 
-/// Returns the same accounts with what they have spent at `delta`. Errors: those of
-/// Ledger::open_to_read and check_report_terms.
-Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& home,
-                                                  double delta = 1e-5);
+/// Returns the same accounts with what they have spent, each at the delta of its limit. Errors:
+/// those of Ledger::open_to_read.
+Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& home);
 
 }  // namespace hippocrypt::privacy

@@ -109,6 +109,21 @@ class RoundBudget:
 
 
 @dataclass(frozen=True)
+class BudgetEvent:
+    """What a hospital had spent after an event of its account. Later events never change it."""
+
+    hospital: str
+    event: str  #: "round", "evaluation", "overlap" or "limit"
+    run: str
+    round: int
+    epsilon: float
+    delta: float
+    limit: float  #: of that time; infinite if there was none, or none is on record
+    reason: str | None = None  #: why an event that charges nothing has changed the figures
+    collusion_epsilon: float | None = None  #: with shared noise: the epsilon if all other hospitals collude
+
+
+@dataclass(frozen=True)
 class Report:
     """A run as one HTML page; a notebook shows it."""
 
@@ -239,6 +254,12 @@ class Run:
         return Table((RoundBudget(one["name"], row["run"], row["round"], number(row["epsilon"]), row["steps"],
                                   row["sigma"], row["q"], _collusion_epsilon(row))
                       for one in self._budgets() for row in one["rounds"]), RoundBudget)
+
+    def budget_history(self) -> Table[BudgetEvent]:
+        """One for each hospital and event: the rounds, and also evaluations, overlaps and new limits."""
+        return Table((BudgetEvent(one["name"], row["event"], row["run"], row["round"], number(row["epsilon"]),
+                                  row["delta"], number(row["limit"]), row.get("reason"), _collusion_epsilon(row))
+                      for one in self._budgets() for row in one["history"]), BudgetEvent)
 
     def errors(self) -> Table[dict[str, Any]]:
         """The model's errors in all held-out notes, the most frequent first, as `eval --errors` lists them."""

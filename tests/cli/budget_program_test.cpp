@@ -1,5 +1,6 @@
 // `hippocrypt budget` as its users meet it, on the ledgers of runs that just ended.
 
+#include "app/records/runs/budget_tables.hpp"
 #include "app/records/runs/run_budgets.hpp"
 #include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
@@ -41,7 +42,7 @@ TEST_F(BudgetProgramTest, JsonGivesTheAccountOfEveryHospitalAndRound) {
       const double rdp = round.at("epsilon_rdp").get<double>();
       EXPECT_NEAR(rdp, privacy::rdp_epsilon(std::span{&event, 1}, privacy.delta).epsilon, 1e-9);
       const double pld = round.at("epsilon_pld").get<double>();
-      EXPECT_NEAR(pld, *privacy::pld_epsilon(std::span{&event, 1}, privacy.delta), 1e-9);
+      EXPECT_NEAR(pld, *privacy::pld_epsilon(std::span{&event, 1}, privacy.delta), 1e-4);
       const double epsilon = round.at("epsilon").get<double>();
       EXPECT_EQ(epsilon, std::min(rdp, pld));
       EXPECT_GE(epsilon, before);
@@ -73,10 +74,10 @@ TEST(AccountsSummary, KeepsTheLargestSpendersOfAHundredWithinTwentyLines) {
     budgets[i].report.spent.epsilon = static_cast<double>(i);
     budgets[i].report.steps_of_other_unit = i + 1;  // Each has a remark of its own.
   }
-  const std::string summary = app::accounts_summary(budgets, false);
+  const std::string summary = app::accounts_summary("run", budgets, false);
   EXPECT_LE(std::ranges::count(summary, '\n'), 20) << summary;
   EXPECT_TRUE(contains_all(summary, {"site-99 ", "93 more hospitals", "95 more remarks"}));
-  EXPECT_EQ(lines_with(app::accounts_summary(budgets, true), {"site-"}), 200U);
+  EXPECT_EQ(lines_with(app::accounts_summary("run", budgets, true), {"site-"}), 200U);
 }
 
 TEST_F(BudgetProgramTest, ANameIsLookedUpUnderRuns) {

@@ -17,6 +17,11 @@ constexpr double far_above = 4.0;  // a budget this many times the largest epsil
 
 }  // namespace
 
+double EpsilonCurve::limit_at(double rounds) const {
+  const auto round = static_cast<std::size_t>(std::max(std::ceil(rounds), 1.0));
+  return round < limits.size() ? limits[round - 1] : budget;
+}
+
 EpsilonPlot with_few_curves(EpsilonPlot plot) {
   constexpr std::size_t most_curves = 5, most_names = 3;
   std::vector<EpsilonCurve> all = std::exchange(plot.curves, {});
@@ -24,7 +29,10 @@ EpsilonPlot with_few_curves(EpsilonPlot plot) {
     EpsilonCurve first = all.front();
     std::vector<std::string> names;
     std::erase_if(all, [&](const EpsilonCurve& other) {
-      const bool is_equal = other.epsilon == first.epsilon && other.budget == first.budget;
+      const bool is_equal =
+          other.epsilon == first.epsilon && other.budget == first.budget &&
+          other.limits == first.limits &&
+          (first.epsilon.empty() || other.spent().epsilon == first.spent().epsilon);
       if (is_equal) names.push_back(other.hospital);
       return is_equal;
     });
@@ -35,7 +43,7 @@ EpsilonPlot with_few_curves(EpsilonPlot plot) {
   }
   if (plot.curves.size() <= most_curves) return plot;
   std::ranges::stable_sort(plot.curves, std::greater{}, [](const EpsilonCurve& curve) {
-    return curve.epsilon.empty() ? 0 : curve.epsilon.back();
+    return curve.epsilon.empty() ? 0 : curve.spent().epsilon;
   });
   plot.title += fmt::format(" (the {} highest of {} curves)", most_curves, plot.curves.size());
   plot.curves.resize(most_curves);
@@ -76,6 +84,8 @@ AxisScale epsilon_scale(const EpsilonPlot& plot, int ticks) {
         if (std::isfinite(value)) largest = std::max(largest, value);
       }
     }
+    if (curve.after_rounds && std::isfinite(curve.after_rounds->rdp))
+      largest = std::max(largest, curve.after_rounds->rdp);
   }
   double shown = largest;
   for (const double budget : budgets_of(plot)) {
@@ -91,13 +101,13 @@ std::size_t longest(const EpsilonPlot& plot) {
 }
 
 std::vector<double> budgets_of(const EpsilonPlot& plot) {
-  std::vector<double> budgets;
+  std::set<double> budgets;
   for (const EpsilonCurve& curve : plot.curves) {
-    if (std::isfinite(curve.budget)) budgets.push_back(curve.budget);
+    budgets.insert(curve.budget);
+    budgets.insert_range(curve.limits);
   }
-  std::sort(budgets.begin(), budgets.end());
-  budgets.erase(std::unique(budgets.begin(), budgets.end()), budgets.end());
-  return budgets;
+  budgets.erase(std::numeric_limits<double>::infinity());
+  return {budgets.begin(), budgets.end()};
 }
 
 double value_at(const std::vector<double>& values, double rounds) {
@@ -126,17 +136,23 @@ LineChart epsilon_chart(const EpsilonPlot& plot) {
     const std::string figure =
         curve.epsilon.empty()
             ? std::string{"nothing spent"}
-            : fmt::format("{}, RDP {}", privacy::epsilon_text(curve.epsilon.back(), 2),
-                          privacy::epsilon_text(curve.rdp.back(), 2));
-    chart.series.push_back(
-        {curve.hospital, from_start(curve.epsilon), figure, from_start(curve.rdp)});
+            : fmt::format("{}, RDP {}", privacy::epsilon_text(curve.spent().epsilon, 2),
+                          privacy::epsilon_text(curve.spent().rdp, 2));
+    ChartSeries series{curve.hospital, from_start(curve.epsilon), figure, from_start(curve.rdp)};
+    if (curve.after_rounds) {
+      series.points.push_back({series.points.back().x, curve.after_rounds->epsilon});
+      series.bound.push_back({series.bound.back().x, curve.after_rounds->rdp});
+    }
+    chart.series.push_back(std::move(series));
     for (const RunBoundary& one : curve.boundaries) begun.emplace(one.rounds_before, one.run);
   }
   for (const auto& [rounds, run] : begun) chart.marks.push_back({static_cast<double>(rounds), run});
   const double top = epsilon_scale(plot, 6).top;
   for (const double budget : budgets_of(plot)) {
+    const bool is_current = std::ranges::contains(plot.curves, budget, &EpsilonCurve::budget);
     chart.levels.push_back({budget > top ? std::numeric_limits<double>::infinity() : budget,
-                            fmt::format("budget {:g}{}", budget, budget > top ? " (above)" : "")});
+                            fmt::format("{}budget {:g}{}", is_current ? "" : "earlier ", budget,
+                                        budget > top ? " (above)" : "")});
   }
   return chart;
 }

@@ -2,6 +2,7 @@
 // What is drawn: epsilon against rounds, and the scale of its axes.
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,15 +16,29 @@ struct RunBoundary {
   std::string run;  ///< that begins
 };
 
+struct EpsilonBounds {
+  double epsilon = 0, rdp = 0;
+};
+
 /// A hospital's account, over all rounds on record for its data set.
 struct EpsilonCurve {
   std::string hospital;
   std::vector<double> epsilon;  ///< after round 1, 2 ...; infinite values are not drawn
   std::vector<double> rdp;      ///< as many: the Renyi bound, never below epsilon
   std::vector<RunBoundary> boundaries;
-  double budget = 0;  ///< may be infinite
+  double budget = 0;  ///< is the last limit, and may be infinite
   std::vector<double> collusion =
-      {};  ///< if all other hospitals collude; empty without shared noise
+      {};                           ///< if all other hospitals collude; empty without shared noise
+  std::vector<double> limits = {};  ///< at each round; empty: `budget` throughout
+  /// Holds the total if an evaluation or another event has followed the last round.
+  std::optional<EpsilonBounds> after_rounds = {};
+
+  /// Returns the total. The curve must have a round.
+  EpsilonBounds spent() const {
+    return after_rounds.value_or(EpsilonBounds{epsilon.back(), rdp.back()});
+  }
+  /// Returns the limit at the time of a round, which need not be a whole number.
+  double limit_at(double rounds) const;
 };
 
 struct EpsilonPlot {
@@ -53,7 +68,7 @@ AxisScale axis_scale(double value, int ticks);
 AxisScale epsilon_scale(const EpsilonPlot& plot, int ticks);
 /// Rounds on the axis, at least 1.
 std::size_t longest(const EpsilonPlot& plot);
-/// The finite budgets, each once, ascending.
+/// The finite budgets of all times, each once, ascending.
 std::vector<double> budgets_of(const EpsilonPlot& plot);
 /// A curve's value after `rounds` rounds, linear between them and from 0 at 0; infinity beyond its
 /// end.

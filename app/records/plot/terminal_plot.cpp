@@ -73,17 +73,20 @@ class Drawing {
     const auto last = static_cast<double>(rows_ - 1);
     return std::lround(last * (1.0 - epsilon / scale_.top));
   }
+  double rounds_at(std::size_t column) const {
+    return rounds_ * static_cast<double>(column) / static_cast<double>(columns_ - 1);
+  }
   std::size_t column_of(double rounds) const {
     return static_cast<std::size_t>(
         std::lround(static_cast<double>(columns_ - 1) * rounds / rounds_));
   }
 
   void draw_budgets() {
-    for (const double budget : budgets_of(plot_)) {
-      if (budget > scale_.top) continue;
-      const auto row = static_cast<std::size_t>(row_of(budget));
+    for (const EpsilonCurve& curve : plot_.curves) {
       for (std::size_t x = 0; x < columns_; ++x) {
-        if (marks_.budget[0] != '-' || x % 2 == 0) canvas_[row][x] = marks_.budget;
+        const double limit = curve.limit_at(rounds_at(x));
+        if (limit > scale_.top || (marks_.budget[0] == '-' && x % 2 == 1)) continue;
+        canvas_[static_cast<std::size_t>(row_of(limit))][x] = marks_.budget;
       }
     }
   }
@@ -98,8 +101,7 @@ class Drawing {
   void draw_curve(std::size_t index) {
     const std::string mark(1, letter(index));
     for (std::size_t x = 0; x < columns_; ++x) {
-      const double rounds = rounds_ * static_cast<double>(x) / static_cast<double>(columns_ - 1);
-      const double epsilon = value_at(plot_.curves[index].epsilon, rounds);
+      const double epsilon = value_at(plot_.curves[index].epsilon, rounds_at(x));
       if (!std::isfinite(epsilon) || epsilon > scale_.top) continue;
       std::string& cell = canvas_[static_cast<std::size_t>(row_of(epsilon))][x];
       const bool is_taken = cell.size() == 1 && (std::isalpha(cell[0]) != 0 || cell == "*");
@@ -136,8 +138,8 @@ class Drawing {
   }
   static std::string figures(const EpsilonCurve& curve) {
     if (curve.epsilon.empty()) return "nothing spent";
-    return fmt::format("spent {} (RDP {})", privacy::spent_cell({curve.epsilon.back()}),
-                       privacy::epsilon_text(curve.rdp.back()));
+    return fmt::format("spent {} (RDP {})", privacy::spent_cell({curve.spent().epsilon}),
+                       privacy::epsilon_text(curve.spent().rdp));
   }
   std::string legend() const {
     std::string text;

@@ -5,7 +5,7 @@
 #include "app/records/report/html_report.hpp"
 #include "app/records/result/result_files.hpp"
 #include "app/records/result/result_page.hpp"
-#include "app/records/runs/run_budgets.hpp"
+#include "app/records/runs/budget_curves.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "base/file.hpp"
 #include "federation/client/state/ledger_statement.hpp"

@@ -1,18 +1,22 @@
 #include "app/records/runs/budget_curves.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <cmath>
+#include <set>
 
 #include "federation/client/state/ledger_statement.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/statement/collusion_wording.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 /// The steps with the least noise come first, so that no schedule costs more at any round.
 std::vector<privacy::LedgerRow> planned_rows(const federation::RunRecord& record,
-                                             privacy::RunBound bound, privacy::PrivacyUnit unit) {
-  const bool is_over = record.status == federation::RunStatus::finished;
-  const std::uint64_t rounds = is_over ? record.rounds : record.rounds_planned;
+                                             privacy::RunBound bound, privacy::PrivacyUnit unit,
+                                             std::uint64_t rounds) {
   const std::uint64_t per_round = record.steps_per_round;
   const std::uint64_t steps = std::min(rounds, privacy::max_ledger_rows / 2) * per_round;
   std::ranges::sort(bound.training);
@@ -23,6 +27,7 @@ std::vector<privacy::LedgerRow> planned_rows(const federation::RunRecord& record
       privacy::LedgerEntry entry;
       entry.run = record.run;
       entry.unit = unit;
+      entry.delta = record.delta;
       entry.round = done / per_round + 1;
       entry.steps = std::min(left, per_round - done % per_round);
       entry.sampling_rate = bound.sampling_rate;
@@ -36,25 +41,69 @@ std::vector<privacy::LedgerRow> planned_rows(const federation::RunRecord& record
   return rows;
 }
 
+EpsilonCurve curve_of(const HospitalBudget& budget) {
+  const privacy::BudgetReport& report = budget.report;
+  EpsilonCurve curve;
+  curve.hospital = budget.subject();
+  curve.budget = report.budget;
+  const privacy::BudgetReportRow* last = nullptr;
+  for (const privacy::BudgetReportRow& row : report.rows) {
+    if (last != nullptr && row.run != last->run)
+      curve.boundaries.push_back({curve.epsilon.size(), row.run});
+    // A point is a round, which may have several rows.
+    const bool is_same_round = last != nullptr && row.is_of_the_round_of(*last);
+    const auto set_point = [is_same_round](std::vector<double>& values, double value) {
+      if (is_same_round) values.pop_back();
+      values.push_back(value);
+    };
+    set_point(curve.epsilon, row.epsilon);
+    set_point(curve.rdp, row.rdp);
+    set_point(curve.limits, row.limit.value_or(HUGE_VAL));
+    if (report.collusion) set_point(curve.collusion, row.collusion_epsilon);
+    last = &row;
+  }
+  if (last != nullptr && report.history.back().id != last->id)
+    curve.after_rounds = EpsilonBounds{report.spent.epsilon, report.spent.rdp.epsilon};
+  return curve;
+}
+
 }  // namespace
 
-Result<std::vector<HospitalBudget>> with_other_cohorts(
-    const federation::RunRecord& record, std::vector<HospitalBudget> budgets,
-    const privacy::BudgetReportOptions& options) {
+EpsilonPlot budget_plot(const federation::RunRecord& record,
+                        const std::vector<HospitalBudget>& budgets) {
+  EpsilonPlot plot;
+  plot.title = "Epsilon spent by round: " + record.run;
+  std::string unit = "patient";
+  std::set<double> deltas;
+  for (const HospitalBudget& budget : budgets) {
+    plot.curves.push_back(curve_of(budget));
+    if (!budget.report.rows.empty()) unit = to_string(budget.report.unit);
+    for (const privacy::BudgetReportRow& event : budget.report.history) deltas.insert(event.delta);
+  }
+  const std::string delta =
+      deltas.size() > 1
+          ? fmt::format("delta {:g} or less, that of the limit at each time", *deltas.rbegin())
+          : fmt::format("delta {:g}", deltas.empty() ? record.delta : *deltas.begin());
+  plot.caption = {
+      fmt::format("unit: {}; neighbours: one {} added or removed; {}; DP-SGD with Poisson sampling",
+                  unit, unit, delta),
+      "epsilon is the smaller of two upper bounds (PLD and RDP) for everything on record for each "
+      "data set"};
+  if (const auto worst = worst_collusion(budgets)) plot.caption.push_back(collusion_remark(*worst));
+  return plot;
+}
+
+Result<std::vector<HospitalBudget>> with_other_cohorts(const federation::RunRecord& record,
+                                                       std::vector<HospitalBudget> budgets) {
   for (const federation::HospitalRecord& hospital : record.hospitals) {
     const auto own = std::ranges::find(budgets, hospital.name, &HospitalBudget::name);
     if (own == budgets.end() || own->report.other_cohorts.empty()) continue;
     const std::vector<std::string> cohorts = own->report.other_cohorts;
     const privacy::PrivacyUnit unit = own->report.unit;
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(hospital.ledger));
-    privacy::BudgetReportOptions of_cohort = options;
-    of_cohort.takes_recorded_limit = true;
     for (const std::string& cohort : cohorts) {
-      of_cohort.cohorts = {cohort};
-      HIPPOCRYPT_TRY(auto report,
-                     budget_report(ledger.rows(), unit, record.delta, HUGE_VAL, of_cohort));
-      // A limit at another delta is no line in this plot.
-      if (report.limit_delta) report.budget = HUGE_VAL;
+      HIPPOCRYPT_TRY(auto report, budget_report(ledger.rows(), unit, record.delta, HUGE_VAL,
+                                                {.cohorts = {cohort}}));
       budgets.push_back({hospital.name, std::move(report)});
     }
   }
@@ -70,9 +119,11 @@ Result<std::vector<HospitalBudget>> budget_by_settings(const federation::RunReco
   const auto unit = run.unit == "note" ? privacy::PrivacyUnit::note : privacy::PrivacyUnit::patient;
   const double limit =
       std::ranges::min(record.hospitals, {}, &federation::HospitalRecord::budget).budget;
-  HIPPOCRYPT_TRY(auto report, privacy::budget_report(planned_rows(record, *run.bound, unit), unit,
-                                                     record.delta, limit));
+  const auto rows =
+      planned_rows(record, *run.bound, unit, federation::rounds_held(record, run_folder));
+  HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit, record.delta, limit));
   for (privacy::BudgetReportRow& row : report.rows) row.limit = limit;
+  report.history = report.rows;
   report.cohort = privacy::cohorts_or_first(record.cohorts).back();
   report.delta_total = record.delta + run.bound->overflow_delta;
   return std::vector{HospitalBudget{"each hospital", std::move(report)}};

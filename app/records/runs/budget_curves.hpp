@@ -1,18 +1,22 @@
 #pragma once
-// The curves of epsilon by round that a run's own ledgers do not give.
+// The curves of epsilon by round: of a run's ledgers, of their other cohorts, and of its settings.
 
+#include "app/records/plot/epsilon_plot.hpp"
 #include "app/records/runs/run_budgets.hpp"
 
 namespace hippocrypt::app {
 
+/// Returns the accounts as a plot.
+EpsilonPlot budget_plot(const federation::RunRecord& record,
+                        const std::vector<HospitalBudget>& budgets);
+
 /// Returns `budgets`, followed by the other cohorts of their accounts with today's limits. Errors:
 /// those of Ledger::open_to_read and budget_report.
 Result<std::vector<HospitalBudget>> with_other_cohorts(const federation::RunRecord& record,
-                                                       std::vector<HospitalBudget> budgets,
-                                                       const privacy::BudgetReportOptions& options);
+                                                       std::vector<HospitalBudget> budgets);
 
 /// Returns what the run's public settings charge a hospital that trains in every round, up to the
-/// last one that is planned or held. It is empty if an earlier release has recorded no such plan.
+/// last one that was held. It is empty if an earlier release has recorded no such plan.
 /// Errors: those of history_of_run and budget_report.
 Result<std::vector<HospitalBudget>> budget_by_settings(const federation::RunRecord& record,
                                                        const std::filesystem::path& run_folder);

@@ -9,6 +9,7 @@
 
 #include "app/common/quantities.hpp"
 #include "app/records/result/result_files.hpp"
+#include "app/records/runs/budget_tables.hpp"
 #include "app/settings/suggest.hpp"
 #include "base/replace_all.hpp"
 #include "base/text_table.hpp"

@@ -10,6 +10,7 @@
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/data/other_readings.hpp"
 #include "federation/client/state/known_notes.hpp"
+#include "federation/client/state/run_rows.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/report/run_history.hpp"
 #include "privacy/ledger/budget_report.hpp"
@@ -22,9 +23,8 @@ namespace hippocrypt::federation {
 namespace {
 
 /// Fills in what the rows say about `hospital`, and the run's unit.
-void state_rows(std::span<const privacy::LedgerRow> rows, privacy::BudgetReportOptions options,
-                StatedRun& run, StatedHospital& hospital) {
-  options.cohorts = privacy::cohorts_or_first(run.cohorts);
+void state_rows(std::span<const privacy::LedgerRow> rows, StatedRun& run,
+                StatedHospital& hospital) {
   auto unit = PrivacyUnit::patient;
   for (const auto& row : rows) {
     if (!privacy::spends_budget(row.entry)) continue;
@@ -40,8 +40,9 @@ void state_rows(std::span<const privacy::LedgerRow> rows, privacy::BudgetReportO
   const bool only_scores = run.bound && run.bound->training.empty();
   hospital.no_noise = counts.without_noise > 0 || (!is_private(run) && !only_scores);
   if (hospital.no_noise) return;
-  const auto report = privacy::budget_report(rows, unit, run.delta,
-                                             std::numeric_limits<double>::infinity(), options);
+  const auto report =
+      privacy::budget_report(rows, unit, run.delta, std::numeric_limits<double>::infinity(),
+                             {.cohorts = privacy::cohorts_or_first(run.cohorts)});
   if (!report || !std::isfinite(report->spent.epsilon)) return;
   hospital.epsilon = report->spent.epsilon;
   hospital.collusion = report->collusion;
@@ -75,8 +76,6 @@ StatedRun with_ledgers(StatedRun run, const RunRecord& record,
                        const std::filesystem::path& run_folder, bool is_current) {
   if (trains_alone(run_folder)) run.hospitals.clear();
   const bool is_joined = has_joined(run_folder);
-  privacy::BudgetReportOptions options;
-  options.most_pld_rows = 1;
   for (const HospitalRecord& entry : record.hospitals) {
     const auto place = std::ranges::find(run.hospitals, entry.name, &StatedHospital::name);
     StatedHospital& hospital = place == run.hospitals.end() ? run.hospitals.emplace_back() : *place;
@@ -86,9 +85,10 @@ StatedRun with_ledgers(StatedRun run, const RunRecord& record,
     if (run.ledger.empty())
       run.ledger = std::filesystem::path{entry.ledger}.is_absolute() ? "dataset" : "run";
     if (is_current && entry.steps == 0 && !is_there(path)) {
-      state_rows({}, options, run, hospital);
+      state_rows({}, run, hospital);
     } else if (const auto ledger = privacy::Ledger::open_to_read(path)) {
-      state_rows(ledger->rows(), options, run, hospital);
+      state_rows(rows_until_end_of_run(ledger->rows(), run_folder, record.run, entry.name), run,
+                 hospital);
     }
     const privacy::KnownOverlaps overlaps = privacy::known_overlaps_of_ledger(path);
     hospital.accounts_overlap = !overlaps.accounts.empty();

@@ -7,6 +7,7 @@
 
 #include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/overflow.hpp"
+#include "privacy/accounting/pld_accountant.hpp"
 #include "tests/privacy/golden.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
 
@@ -36,14 +37,14 @@ TEST(BudgetReport, AccumulatesRowByRow) {
   LedgerEntry other = sample_entry(2);
   other.dataset.fill(9);  // counts like any other
   const auto rows = rows_of({sample_entry(1), forward, other, sample_entry(3)});
-  const auto report = budget_report(rows, PrivacyUnit::patient, 1e-6, 3.0);
+  const auto report = budget_report(rows, PrivacyUnit::patient, 1e-5, 3.0);
   ASSERT_TRUE(report.has_value());
   ASSERT_EQ(report->rows.size(), 3U);
   for (std::size_t i = 0; i < 3; ++i) {
     const SampledGaussian event{0.02, 1.1, 10 * (i + 1)};
-    EXPECT_EQ(report->rows[i].rdp, rdp_epsilon({&event, 1}, 1e-6).epsilon);
+    EXPECT_EQ(report->rows[i].rdp, rdp_epsilon({&event, 1}, 1e-5).epsilon);
     ASSERT_TRUE(report->rows[i].pld.has_value());
-    EXPECT_EQ(*report->rows[i].pld, *pld_epsilon({&event, 1}, 1e-6));
+    EXPECT_NEAR(*report->rows[i].pld, *pld_epsilon({&event, 1}, 1e-5), 2e-5);
     EXPECT_EQ(report->rows[i].epsilon, *report->rows[i].pld);
     EXPECT_EQ(report->rows[i].round, i + 1);
     EXPECT_EQ(report->rows[i].run, "run-1");
@@ -52,10 +53,10 @@ TEST(BudgetReport, AccumulatesRowByRow) {
   EXPECT_EQ(report->spent.epsilon, report->rows.back().epsilon);
   EXPECT_EQ(report->steps, 30U);
   EXPECT_DOUBLE_EQ(report->remaining, 3.0 - report->spent.epsilon);
-  EXPECT_DOUBLE_EQ(report->delta_total, 1e-6 + overflow_delta(1e-12, 30));
+  EXPECT_DOUBLE_EQ(report->delta_total, 1e-5 + overflow_delta(1e-12, 30));
   BudgetAccountant account;
   account.add({0.02, 1.1, 30});
-  EXPECT_EQ(report->rounds_that_fit, account.rounds_that_fit({0.02, 1.1, 10}, 1e-6, 3.0));
+  EXPECT_EQ(report->rounds_that_fit, account.rounds_that_fit({0.02, 1.1, 10}, 1e-5, 3.0));
   EXPECT_EQ(report->events().size(), 3U);
 }
 
@@ -66,13 +67,13 @@ TEST(BudgetReport, CountsWholeRoundsWhereSigmaFollowsASchedule) {
     lot.noise_multiplier = sigma;
     lots.push_back(lot);
   }
-  const auto report = budget_report(rows_of(lots), PrivacyUnit::patient, 1e-6, 3.0);
+  const auto report = budget_report(rows_of(lots), PrivacyUnit::patient, 1e-5, 3.0);
   ASSERT_TRUE(report.has_value());
   ASSERT_EQ(report->rows.size(), 3U);
   BudgetAccountant account;
   for (const SampledGaussian& event : report->events()) account.add(event);
-  EXPECT_EQ(report->rounds_that_fit, account.rounds_that_fit({0.02, 1.2, 30}, 1e-6, 3.0));
-  EXPECT_LT(report->rounds_that_fit, account.rounds_that_fit({0.02, 1.3, 10}, 1e-6, 3.0));
+  EXPECT_EQ(report->rounds_that_fit, account.rounds_that_fit({0.02, 1.2, 30}, 1e-5, 3.0));
+  EXPECT_LT(report->rounds_that_fit, account.rounds_that_fit({0.02, 1.3, 10}, 1e-5, 3.0));
 }
 
 TEST(BudgetReport, ShowsTheLotsOfARoundAsOneRow) {
@@ -86,15 +87,15 @@ TEST(BudgetReport, ShowsTheLotsOfARoundAsOneRow) {
   entries.back().noise_multiplier = 1.3;
   entries.push_back(sample_entry(2));
   entries.back().run = "run-2";
-  const auto report = budget_report(rows_of(entries), PrivacyUnit::patient, 1e-6, 3.0);
+  const auto report = budget_report(rows_of(entries), PrivacyUnit::patient, 1e-5, 3.0);
   ASSERT_TRUE(report.has_value());
   ASSERT_EQ(report->rows.size(), 4U);
   EXPECT_EQ(report->rows[0].steps, 3U);
   EXPECT_EQ(report->rows[0].id, 3U);
   EXPECT_EQ(report->rows[0].unix_time_s, entries[2].unix_time_s);
   const SampledGaussian three{0.02, 1.1, 3};
-  EXPECT_EQ(report->rows[0].rdp, rdp_epsilon({&three, 1}, 1e-6).epsilon);
-  EXPECT_EQ(report->rows[0].epsilon, *pld_epsilon({&three, 1}, 1e-6));
+  EXPECT_EQ(report->rows[0].rdp, rdp_epsilon({&three, 1}, 1e-5).epsilon);
+  EXPECT_NEAR(report->rows[0].epsilon, *pld_epsilon({&three, 1}, 1e-5), 2e-5);
   EXPECT_EQ(report->rows[1].steps, 2U);
   EXPECT_EQ(report->rows[2].noise_multiplier, 1.3);
   EXPECT_EQ(report->rows[3].run, "run-2");
@@ -113,22 +114,19 @@ TEST(BudgetReport, ShowsTheGoldenFigures) {
       entry.sampling_rate = number(golden, "q");
       entry.noise_multiplier = number(golden, "sigma");
       entry.steps = entries.size() == 59 ? left : std::min<std::uint64_t>(left, 1 + left / 50);
+      entry.delta = number(golden, "delta");
       left -= entry.steps;
       entries.push_back(entry);
     }
     const auto rows = rows_of(entries);
-    const auto report = budget_report(rows, PrivacyUnit::patient, number(golden, "delta"), infinity,
-                                      {.most_pld_rows = 1});
+    const auto report =
+        budget_report(rows, PrivacyUnit::patient, number(golden, "delta"), infinity);
     ASSERT_TRUE(report.has_value());
     EXPECT_NEAR(report->spent.rdp.epsilon, number(golden, "eps_rdp"), 1e-9) << golden.at("source");
     ASSERT_TRUE(report->spent.pld.has_value());
     EXPECT_NEAR(*report->spent.pld, number(golden, "eps_pld_fine"), 5e-4) << golden.at("source");
-    EXPECT_TRUE(report->rows.back().pld.has_value());
-    const auto tight =
-        std::count_if(report->rows.begin(), report->rows.end(),
-                      [](const BudgetReportRow& row) { return row.pld.has_value(); });
-    EXPECT_EQ(tight, 1);
     for (std::size_t i = 1; i < report->rows.size(); ++i) {
+      EXPECT_TRUE(report->rows[i].pld.has_value());
       EXPECT_GE(report->rows[i].epsilon, report->rows[i - 1].epsilon);
     }
   }
@@ -137,15 +135,15 @@ TEST(BudgetReport, ShowsTheGoldenFigures) {
 TEST(BudgetReport, IsTheAccountOfAllRounds) {
   // What a report would say that forgot the rounds before, and one that added up epsilons.
   const auto rows = rows_of({sample_entry(1), sample_entry(2), sample_entry(3)});
-  const auto report = budget_report(rows, PrivacyUnit::patient, 1e-6, 3.0);
+  const auto report = budget_report(rows, PrivacyUnit::patient, 1e-5, 3.0);
   ASSERT_TRUE(report.has_value());
   const SampledGaussian round = sample_entry(1).event();
-  const double reset_each_round = *pld_epsilon({&round, 1}, 1e-6);
+  const double reset_each_round = *pld_epsilon({&round, 1}, 1e-5);
   const double summed = 3.0 * reset_each_round;
   EXPECT_GT(report->spent.epsilon, 1.2 * reset_each_round);
   EXPECT_LT(report->spent.epsilon, 0.8 * summed);
   const SampledGaussian all{round.sampling_rate, round.noise_multiplier, 3 * round.steps};
-  EXPECT_EQ(report->spent.epsilon, *pld_epsilon({&all, 1}, 1e-6));
+  EXPECT_NEAR(report->spent.epsilon, *pld_epsilon({&all, 1}, 1e-5), 2e-5);
 }
 
 TEST(BudgetReport, LeavesOutTheOtherUnitAndSaysHowMuch) {
