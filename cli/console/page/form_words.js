@@ -26,6 +26,9 @@ const flagOfSetting = new Map([
   ["training.learning_rate", "--learning-rate"],
 ]);
 
+/** The notes have many settings, one for each hospital and reading option. */
+const asFlag = (name) => (/^(hospital|group)\.\d+\.notes/.test(name) ? "--notes" : flagOfSetting.get(name) ?? name);
+
 /** A message may name an answer of another step, whose field is not on the page. */
 const labelsOfOtherSteps = new Map([
   ["--answer", "Column with the answer to write"],
@@ -40,6 +43,7 @@ const labelsOfOtherSteps = new Map([
   ["--label", "Column with the label"],
   ["--model", "Base model"],
   ["--names", "Names of the labels"],
+  ["--notes", "Notes"],
   ["--patient", "Column with the patient ID"],
   ["--patients", "Number of patients"],
   ["--practice", "Practice"],
@@ -62,9 +66,8 @@ const placeInFile = /\S+\.toml:\d+: /g;
 
 /** Returns the input that stands for a setting or a flag, the nearest to `near` if there are several. */
 function inputOf(name, near) {
-  const asFlag = flagOfSetting.get(name) ?? name;
-  const standsForIt = (input) => `--${input.name.replaceAll("_", "-")}` === asFlag;
-  const listsIt = (input) => input.dataset.names?.split(" ").some((listed) => listed === name || listed === asFlag);
+  const standsForIt = (input) => `--${input.name.replaceAll("_", "-")}` === asFlag(name);
+  const listsIt = (input) => input.dataset.names?.split(" ").some((listed) => listed === name || listed === asFlag(name));
   for (let part = near; part; part = part.parentElement) {
     const inputs = [...part.querySelectorAll("input, select, textarea")].filter((input) => !input.closest("[hidden]"));
     const found = inputs.find(listsIt) ?? inputs.find(standsForIt);
@@ -82,7 +85,7 @@ function labelOf(input) {
 
 function labelOfName(name, near) {
   const input = inputOf(name, near);
-  return (input && labelOf(input)) ?? labelsOfOtherSteps.get(flagOfSetting.get(name) ?? name);
+  return (input && labelOf(input)) ?? labelsOfOtherSteps.get(asFlag(name));
 }
 
 /** Replaces each setting and flag for which the form has a field by that field's label. */
@@ -94,8 +97,8 @@ export function withLabels(text, near) {
   return labelled.replace(/(“[^”]+”) (?:and|or) \1/g, "$1");
 }
 
-/** A flag that is left has no field, unless it is the console's own. */
-const needsCommandLine = (text) => new RegExp(`${flag}|\\w = `).test(text) && !text.includes("console");
+/** A flag that is left has no field, unless it is the console's own. Neither has a key without its section. */
+const needsCommandLine = (text) => new RegExp(String.raw`${flag}|(?<![\w.])\w+ = `).test(text) && !text.includes("console");
 
 /** Leaves out the asides and remedies that nobody can follow on a page. The remedies come after the first semicolon. */
 function withoutCommandLine(text) {
