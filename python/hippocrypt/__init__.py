@@ -20,6 +20,7 @@ from hippocrypt._model import Model
 from hippocrypt._notes import HospitalNotes, NoteFiles, ReadOptions, by_hospital
 from hippocrypt._program import HippocryptError, HippocryptWarning, call
 from hippocrypt._run import (
+    BudgetEvent,
     HospitalBudget,
     HospitalResult,
     Report,
@@ -35,9 +36,10 @@ from hippocrypt._strategy import Contributions, Strategy, StrategyServer
 from hippocrypt._tasks import classify, evaluate, extract, generate_table
 
 __version__ = "0.6.0"
-__all__ = ["Comparison", "Contributions", "HippocryptError", "HippocryptWarning", "HospitalBudget", "HospitalResult",
-           "Model", "Plan", "Report", "Round", "RoundBudget", "Run", "Strategy", "Table", "call", "classify", "compare",
-           "download", "evaluate", "extract", "generate", "generate_table", "plan", "print_round", "simulate", "train"]
+__all__ = ["BudgetEvent", "Comparison", "Contributions", "HippocryptError", "HippocryptWarning", "HospitalBudget",
+           "HospitalResult", "Model", "Plan", "Report", "Round", "RoundBudget", "Run", "Strategy", "Table", "call",
+           "classify", "compare", "download", "evaluate", "extract", "generate", "generate_table", "plan",
+           "print_round", "simulate", "train"]
 
 
 @dataclass(frozen=True)

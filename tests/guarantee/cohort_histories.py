@@ -2,7 +2,7 @@
 """Plays years of runs with new, returning and withdrawn patients, crashes and starts.
 
 The test follows each patient by itself. No printed epsilon may be below what dp-accounting gives for the steps that a
-patient could have been in. HIPPOCRYPT_SEEDS=0-20 plays other histories, also those of the three imported files.
+patient could have been in. HIPPOCRYPT_SEEDS=0-20 plays other histories, also those of the imported files.
 """
 
 import csv
@@ -16,6 +16,7 @@ import unittest
 from dataclasses import dataclass
 
 from account_histories import AccountHistory
+from figure_histories import FigureHistory
 from front_end import PATIENCE_S, FrontEndTest
 from patient_histories import PatientHistory
 from reference_accountant import GRID, Row, charged_epsilon
@@ -139,7 +140,7 @@ class CohortHistory(FrontEndTest):
 def load_tests(*_: object) -> unittest.TestSuite:
     first, _dash, last = os.environ.get("HIPPOCRYPT_SEEDS", "1").partition("-")
     seeds = range(int(first), int(last or first) + 1)
-    kinds = CohortHistory, AccountHistory, PatientHistory, SpendingHistory
+    kinds = CohortHistory, AccountHistory, FigureHistory, PatientHistory, SpendingHistory
     return unittest.TestSuite(history(seed) for seed in seeds for history in kinds)
 
 

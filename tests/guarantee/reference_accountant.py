@@ -23,14 +23,14 @@ def loss_of(step: Step) -> pld.PrivacyLossDistribution:
                                        value_discretization_interval=GRID)
 
 
-def epsilon_of(steps: Iterable[Step]) -> float:
+def epsilon_of(steps: Iterable[Step], delta: float = DELTA) -> float:
     total = pld.identity(GRID)
     for step, count in Counter(steps).items():
         total = total.compose(loss_of(step).self_compose(count))
-    return float(total.get_epsilon_for_delta(DELTA))
+    return float(total.get_epsilon_for_delta(delta))
 
 
-def charged_epsilon(rows: list[Row]) -> float:
+def charged_epsilon(rows: list[Row], delta: float = DELTA) -> float:
     """Returns what rows of a ledger cost, by the rules of docs/explanation/evaluation.md."""
     training: list[Step] = []
     scoring: list[Step] = []
@@ -38,7 +38,9 @@ def charged_epsilon(rows: list[Row]) -> float:
     for row in rows:
         step = float(row["q"]), float(row["noise_multiplier"]), row["relation"]
         (scoring if row["mechanism"] == "evaluation_gaussian" else training).extend([step] * int(row["steps"]))
-    return max(epsilon_of(training), epsilon_of(scoring)) if is_parallel else epsilon_of(training + scoring)
+    if is_parallel:
+        return max(epsilon_of(training, delta), epsilon_of(scoring, delta))
+    return epsilon_of(training + scoring, delta)
 
 
 def trainings_within(bound: dict[str, Any]) -> list[list[Step]]:
