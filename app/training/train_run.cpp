@@ -201,7 +201,8 @@ class SoloRun {
     HIPPOCRYPT_TRY_VOID(hospital_.train_alone(
         state_.values, [this](const auto& report) { on_step(report); }, [this] { return keep(); },
         [this](std::uint32_t round) { return before_round(round); }));
-    return evaluation_ ? evaluation_->finish(state_.values, *options_.stop) : Status{};
+    if (evaluation_) HIPPOCRYPT_TRY_VOID(evaluation_->finish(state_.values, *options_.stop));
+    return hospital_.pay_for_plan();
   }
 
   /// Only public settings decide when it evaluates, and a blind server gets one padded batch.

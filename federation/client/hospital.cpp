@@ -357,6 +357,12 @@ void Hospital::end_run() {
   delete_step_files(folder_);
 }
 
+Status Hospital::pay_for_plan() {
+  if (evaluator_ == nullptr || site_->config().evaluation.patience == 0) return {};
+  HIPPOCRYPT_TRY_VOID(site_->trainer().pay_for_rest());
+  return evaluator_->pay_for_rest();
+}
+
 Report Hospital::leave() {
   const WorkTurn turn{slots_.get()};
   return account();
@@ -364,7 +370,8 @@ Report Hospital::leave() {
 
 Report Hospital::finish(const FinalAdapter& final) {
   const WorkTurn turn{slots_.get()};
-  const auto loss = loss_of_global(final.values, WorkKind::loss_after, 0);
+  const Status paid = pay_for_plan();
+  const auto loss = paid ? loss_of_global(final.values, WorkKind::loss_after, 0) : paid.error();
   end_run();
   Report report = account();
   if (loss) {

@@ -96,6 +96,10 @@ class Hospital {
                      const std::function<Status()>& keep, const BeforeRound& before_round);
   /// Returns null without [evaluation].
   PrivateEvaluator* evaluator() const { return evaluator_.get(); }
+  /// Ends a run that may stop on its private scores, by charging what is left of its plan. Epsilon
+  /// is proved only for the whole plan, so no later run may spend that part. finish() calls it.
+  /// Errors: those of LocalTrainer::pay_for_rest and PrivateEvaluator::pay_for_rest.
+  Status pay_for_plan();
   /// Held-out loss of the final adapter and what the run has cost.
   Report finish(const FinalAdapter& final);
   /// The same of a run that ended before its last round: there is no final adapter to measure.

@@ -33,13 +33,18 @@ struct PrivateRound::State {
     if (on_stage) on_stage(stage);
   }
 
-  Result<std::vector<std::size_t>> draw() {
+  Status charge() {
     HIPPOCRYPT_CHECK(!is_lot_open, "the lot before was not privatized; empty lots are noised too");
     HIPPOCRYPT_CHECK(steps_left > 0, "more lots than the round has");
     reach(LotStage::planned);
     HIPPOCRYPT_TRY_VOID(account->charge_lot(permit, clip_norm(permit.next_step)));
     reach(LotStage::charged);
     --steps_left;
+    return {};
+  }
+
+  Result<std::vector<std::size_t>> draw() {
+    HIPPOCRYPT_TRY_VOID(charge());
     is_lot_open = true;
     std::vector<std::size_t> lot = sampler.draw(*uniforms);
     lot_size = lot.size();
@@ -96,6 +101,8 @@ Result<std::vector<std::size_t>> PrivateRound::next_lot(const LotRoom& room) {
   state_->lot_size = lot.size();
   return lot;
 }
+
+Status PrivateRound::forfeit_lot() { return state().charge(); }
 
 void PrivateRound::privatize(LotAccumulator&& lot, std::span<float> out, std::size_t threads) {
   HIPPOCRYPT_CHECK(!state().params().sharing.is_shared(), "a share must never be released alone");

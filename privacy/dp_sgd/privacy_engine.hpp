@@ -48,6 +48,9 @@ class PrivateRound {
   /// although the parameters state an overflow probability of 0.
   Result<std::vector<std::size_t>> next_lot(const LotRoom& room);
 
+  /// Charges one lot, and never draws it. Errors: those of next_lot.
+  Status forfeit_lot();
+
   /// out = (sum + discrete Gaussian of (sigma * clip)^2) / expected_lot. The only way to a lot's
   /// sum; once for each lot. out (lot.size()). With adaptive clipping it also moves the clip norm
   /// of the next lot. Ends the process if `lot` was clipped by another rule, or has more units than

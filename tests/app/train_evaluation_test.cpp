@@ -112,7 +112,10 @@ TEST_F(TrainEvaluationTest, AWithdrawalDuringTheScoringPreventsItsCharge) {
     has_withdrawn = true;
     return federation::UnitCounts(units.size(), {1.0F, 9.0F});
   };
-  options.resources.before_step = [&](const std::atomic<bool>&) { stop = has_withdrawn; };
+  options.resources.before_step = [&](const std::atomic<bool>&) {
+    stop = has_withdrawn;
+    return !has_withdrawn;
+  };
   EXPECT_EQ(train_hospital(options).error().code, Errc::cancelled);
   EXPECT_EQ(charges(options.runs / "study"), "s1 ");
 }

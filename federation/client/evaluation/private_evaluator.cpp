@@ -90,6 +90,24 @@ Result<std::vector<float>> PrivateEvaluator::answer(const RoundStart& start,
   return std::move(next.values);
 }
 
+Status PrivateEvaluator::pay_for_rest() {
+  LocalSite& site = parts_.site;
+  const EvaluationConfig& evaluation = site.config().evaluation;
+  const std::uint32_t rounds = site.config().training_rounds();
+  HIPPOCRYPT_TRY(const std::uint32_t scored, last_round(parts_.folder));
+  HIPPOCRYPT_TRY(auto engine,
+                 site.make_engine(evaluation_params(evaluation, site.engine().params()),
+                                  std::max<std::size_t>(parts_.units.size(), 1)));
+  for (std::uint32_t done = scored; done <= rounds; ++done) {
+    if (!evaluation.is_due(done, rounds)) continue;
+    auto round = engine.begin_round(done + 1, 1);
+    if (!round) return round.error().code == Errc::budget_exhausted ? Status{} : round.error();
+    HIPPOCRYPT_TRY_VOID(save_counts(parts_.folder / stored_counts_file, {done + 1, {}, {}}));
+    HIPPOCRYPT_TRY_VOID(round->forfeit_lot());
+  }
+  return {};
+}
+
 Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
                                                      const std::atomic<bool>& stop) {
   LocalSite& site = parts_.site;
@@ -107,6 +125,8 @@ Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
   HIPPOCRYPT_TRY_VOID(save_counts(parts_.folder / stored_counts_file,
                                   {start.round, to_hex(start_hash(start.values)), {}}));
   HIPPOCRYPT_TRY_VOID(round.next_lot());
+  if (const BeforeStep& allows = parts_.resources.before_step; allows && !allows(stop))
+    return Error{Errc::cancelled, "stopped by the user"};
   reach("evaluation charged", start.round);
   // A test's seeded noise begins here, so that it does not depend on the number of patients.
   site.random().seek("private evaluation", start.round, 0, 0);

@@ -28,6 +28,10 @@ class PrivateEvaluator {
   /// later round or another adapter was scored); with evaluation.only, also why it cannot.
   Result<std::vector<float>> answer(const RoundStart& start, const std::atomic<bool>& stop);
 
+  /// Charges the run's remaining evaluations without making them, as far as the budget allows. A
+  /// second call charges nothing. Errors: io, malformed, those of the ledger.
+  Status pay_for_rest();
+
   /// Returns the last round with an evaluation in a hospital's folder, or 0. Errors: io, malformed.
   static Result<std::uint32_t> last_round(const std::filesystem::path& folder);
 

@@ -35,7 +35,7 @@ LocalTrainer::LocalTrainer(LocalModel& local, AdapterOptimizer optimizer,
       drift_{local.config.aggregation, local.flat_size()} {}
 
 Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::uint64_t index,
-                                           StepReport& report) {
+                                           StepReport& report, const std::atomic<bool>& stop) {
   const Phase phase = local_.phases.at(index);
   const auto source = gradient_source(local_, phase);
   const bool is_stored = source->reads_features();
@@ -44,6 +44,8 @@ Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::ui
   const privacy::LotRoom room{unit_tokens_, local_.room.lot_capacity()};
   SampledBatch batch;
   HIPPOCRYPT_TRY(batch.indices, is_stored ? round.next_lot() : round.next_lot(room));
+  // The epsilon that a withdrawal states covers only the charges before its row.
+  if (before_step_ && !before_step_(stop)) return Error{Errc::cancelled, "stopped by the user"};
   ClippedSum sum = round.accumulator(phase.layers(local_.adapter));
   const auto began = std::chrono::steady_clock::now();
   for (const std::size_t i : batch.indices) {
@@ -59,10 +61,10 @@ Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::ui
 }
 
 Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_t index,
-                                      std::vector<float>& values) {
+                                      std::vector<float>& values, const std::atomic<bool>& stop) {
   local_.load(values);
   StepReport report{.learning_rate = optimizer_.rate_at(index)};
-  HIPPOCRYPT_TRY(ClippedSum sum, sum_batch(round, index, report));
+  HIPPOCRYPT_TRY(ClippedSum sum, sum_batch(round, index, report, stop));
   report.rejected = sum.rejected();
   rejected_units_ += report.rejected;
   report.clipped = sum.clipped();
@@ -108,11 +110,25 @@ Status LocalTrainer::take_steps(const Stretch& stretch, std::vector<float>& valu
     HIPPOCRYPT_TRY_VOID(check_converging(values));
     const std::uint64_t index = stretch.first_step + k;
     HIPPOCRYPT_TRY(StepReport report,
-                   k < lost ? forfeit(index, values) : step(*permit, index, values));
+                   k < lost ? forfeit(index, values) : step(*permit, index, values, stop));
     report.step = k + 1;
     on_step(report);
     std::optional<ConstantTime>& time = report.used_features ? stored_time_ : constant_time_;
     if (time) HIPPOCRYPT_TRY_VOID(time->wait_after(report.work));
+  }
+  return {};
+}
+
+Status LocalTrainer::pay_for_rest() {
+  const std::uint64_t steps = local_.config.run.steps_per_round;
+  while (allowance_ && allowance_->next_step() < local_.config.run.rounds * steps) {
+    const std::uint64_t first = allowance_->next_step(), number = first / steps + 1;
+    auto round = engine_.begin_round(number, number * steps - first, first);
+    if (!round) return round.error().code == Errc::budget_exhausted ? Status{} : round.error();
+    while (round->steps_left() > 0) {
+      HIPPOCRYPT_TRY_VOID(allowance_->take(allowance_->next_step()));
+      HIPPOCRYPT_TRY_VOID(round->forfeit_lot());
+    }
   }
   return {};
 }

@@ -69,6 +69,10 @@ class LocalTrainer {
                                          const std::atomic<bool>& stop, const StepCallback& on_step,
                                          const KeptSteps& kept = {});
 
+  /// Charges the run's remaining steps without taking them, as far as the budget allows. A second
+  /// call charges nothing. Errors: those of the ledger and the allowance.
+  Status pay_for_rest();
+
   /// Returns warnings for the hospital's own eyes about the work since the last call: values that
   /// were not finite, and steps that were left out or exceeded their constant time.
   std::vector<Notice> take_warnings();
@@ -118,10 +122,10 @@ class LocalTrainer {
  private:
   Status check_rounds_count(std::uint32_t round);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
-                          std::vector<float>& values);
+                          std::vector<float>& values, const std::atomic<bool>& stop);
   /// Samples the step's batch, which charges it, and returns the sum of its clipped gradients.
   Result<ClippedSum> sum_batch(privacy::PrivateRound& round, std::uint64_t index,
-                               StepReport& report);
+                               StepReport& report, const std::atomic<bool>& stop);
   Result<StepReport> forfeit(std::uint64_t index, std::vector<float>& values);
 
   LocalModel& local_;

@@ -24,7 +24,8 @@ struct WorkReport {
 /// It is called on the thread that does the work, and may be empty.
 using WorkListener = std::function<void(const WorkReport&)>;
 
-/// It is called on that thread before a step. To prevent the step, it waits until `stop` is set.
-using BeforeStep = std::function<void(const std::atomic<bool>& stop)>;
+/// It is called on that thread before a step, and again between its charge and its work. To prevent
+/// the step, it waits until `stop` is set and returns false.
+using BeforeStep = std::function<bool(const std::atomic<bool>& stop)>;
 
 }  // namespace hippocrypt::federation
