@@ -42,10 +42,7 @@ std::string with_hyphens(std::string_view text, std::size_t (*size_of_first)(std
 }
 
 std::string folded_name(std::string_view name) {
-  const std::string given{name};
-  const std::unique_ptr<utf8proc_uint8_t, void (*)(void*)> mapped{
-      utf8proc_NFKC_Casefold(reinterpret_cast<const utf8proc_uint8_t*>(given.c_str())), &std::free};
-  std::string folded = mapped ? reinterpret_cast<const char*>(mapped.get()) : given;
+  std::string folded = unicode_folded(name);
   std::erase_if(folded, is_name_punctuation);
   return folded;
 }
@@ -71,6 +68,16 @@ std::string hyphenated(std::string_view text) {
 std::string plain_name_of(std::string_view text) {
   const std::string name = with_hyphens(text, ascii_character_size);
   return name.empty() ? "hospital" : name.substr(0, max_plain_name_bytes / 2);
+}
+
+std::string unicode_folded(std::string_view text) {
+  constexpr auto options = static_cast<utf8proc_option_t>(UTF8PROC_COMPOSE | UTF8PROC_COMPAT |
+                                                          UTF8PROC_CASEFOLD | UTF8PROC_IGNORE);
+  utf8proc_uint8_t* bytes = nullptr;
+  const auto size = utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
+                                 std::ssize(text), &bytes, options);
+  const std::unique_ptr<void, void (*)(void*)> owner{bytes, std::free};
+  return size < 0 ? std::string{text} : std::string{bytes, bytes + size};
 }
 
 bool are_alike(std::string_view first, std::string_view second) {

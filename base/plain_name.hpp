@@ -20,6 +20,9 @@ std::string hyphenated(std::string_view text);
 /// Returns a short name in ASCII that is derived from any text. Many texts get the same one.
 std::string plain_name_of(std::string_view text);
 
+/// Folds the capitals and the equivalent characters of every script. Text that is not UTF-8 stays.
+std::string unicode_folded(std::string_view text);
+
 /// Returns whether two names differ only in capitals, punctuation or the encoding of accents.
 bool are_alike(std::string_view first, std::string_view second);
 

@@ -1,8 +1,9 @@
 #include "base/text_table.hpp"
 
+#include <utf8proc.h>
+
 #include <algorithm>
 
-#include "base/characters.hpp"
 #include "base/replace_all.hpp"
 #include "hippocrypt/check.hpp"
 
@@ -16,7 +17,18 @@ std::string padded(const std::string& cell, std::size_t width, Align align) {
 
 }  // namespace
 
-std::size_t display_width(std::string_view text) { return count_characters(text); }
+std::size_t display_width(std::string_view text) {
+  std::size_t width = 0;
+  while (!text.empty()) {
+    utf8proc_int32_t code = 0;
+    const auto size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
+                                       std::ssize(text), &code);
+    const bool is_valid = size > 0;  // A terminal shows one sign for a byte that is not.
+    width += is_valid ? static_cast<std::size_t>(utf8proc_charwidth(code)) : 1;
+    text.remove_prefix(is_valid ? static_cast<std::size_t>(size) : 1);
+  }
+  return width;
+}
 
 void TextTable::add_row(std::vector<std::string> cells) {
   HIPPOCRYPT_CHECK(cells.size() == columns_.size());

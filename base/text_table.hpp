@@ -33,7 +33,7 @@ class TextTable {
 /// others.
 std::string table_of_figures(std::span<const std::vector<std::string>> rows);
 
-/// How many columns `text` (UTF-8) takes in a terminal, with every character one column wide.
+/// Returns how many columns UTF-8 text takes in a terminal: two for 病, and none for an accent.
 std::size_t display_width(std::string_view text);
 
 /// With quotes where the text needs them.

@@ -1,30 +1,17 @@
 #include "task/notes/partition.hpp"
 
 #include <fmt/core.h>
-#include <utf8proc.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <map>
-#include <memory>
 
+#include "base/plain_name.hpp"
 #include "base/shuffle.hpp"
 #include "base/trim.hpp"
 #include "task/notes/reading/patient_id.hpp"
 
 namespace hippocrypt::notes {
 namespace {
-
-/// Folds the capitals of every script. A label that is not UTF-8 stays as it is.
-std::string case_folded_label(std::string_view label) {
-  constexpr auto options =
-      static_cast<utf8proc_option_t>(UTF8PROC_COMPOSE | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD);
-  utf8proc_uint8_t* bytes = nullptr;
-  const auto size = utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(label.data()),
-                                 std::ssize(label), &bytes, options);
-  const std::unique_ptr<void, void (*)(void*)> owner{bytes, std::free};
-  return size < 0 ? std::string{label} : std::string{bytes, bytes + size};
-}
 
 std::vector<Hand> patients_by_label(std::span<const DealtPatient> patients) {
   std::map<std::string_view, Hand> labels;
@@ -66,7 +53,7 @@ void divide_by_shares(std::vector<std::size_t> patients, const std::vector<doubl
 }  // namespace
 
 const std::string& LabelSpellings::first_spelling(std::string_view label) {
-  const std::string plain = plain_id(canonical_id(case_folded_label(label), true));
+  const std::string plain = plain_id(canonical_id(unicode_folded(label), true));
   return by_plain_spelling_.try_emplace(plain, without_outer_spaces(label)).first->second;
 }
 
