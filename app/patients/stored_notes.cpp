@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "app/patients/console_files.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
@@ -37,30 +38,36 @@ std::filesystem::path real_place(const std::filesystem::path& file) {
   return unreadable ? file : real;
 }
 
-/// Returns the Python module's copies, each with the option that names its patients' field. A copy
+using CopyReadings = std::map<std::filesystem::path, notes::ReadOptions>;
+
+/// Returns the program's copies of notes, each with the options of a run that has read it. A copy
 /// that only other hospitals have read stays as it is, since the same ID is another person there.
-std::map<std::filesystem::path, std::string> concerned_copies(const WithdrawalScope& scope) {
-  std::map<std::filesystem::path, std::string> copies;
-  std::set<std::filesystem::path> of_others;
-  std::vector<std::filesystem::path> places = scope.request.places;
+CopyReadings concerned_copies(const WithdrawalScope& scope,
+                              const std::set<std::filesystem::path>& consoles) {
+  CopyReadings copies;
+  std::set<std::filesystem::path> of_others, folders;
   for (const KnownRun& run : scope.runs) {
-    std::vector<federation::HospitalConfig> readers{
-        {.name = run.about.hospital, .notes = run.about.notes}};
-    if (const auto config = config_with_notes_of(run.folder))
-      readers.append_range(config->hospitals);
+    std::vector<federation::HospitalConfig> readers;
+    if (const auto config = config_with_notes_of(run.folder)) readers = config->hospitals;
+    readers.push_back({.name = run.about.hospital, .notes = run.about.notes});
     for (const federation::HospitalConfig& reader : readers) {
       for (const auto& copy : federation::note_copies_of(reader)) {
         if (!scope.names.contains(reader.name)) {
           of_others.insert(real_place(copy));
-        } else if (std::string& option = copies[real_place(copy)]; option.empty()) {
-          option = reader.note_fields.patient;
+        } else if (auto& known = copies[real_place(copy)];
+                   known.patient.empty() && reader.note_fields != notes::ReadOptions{}) {
+          known = reader.note_fields;
         }
       }
     }
-    if (!run.folder.empty()) places.push_back(run.folder.parent_path());
+    if (!run.folder.empty())
+      folders.insert(run.folder.parent_path() / federation::note_copies_folder);
   }
-  for (const auto& place : places) {
-    for (const auto& file : folder_entries(place / federation::note_copies_folder)) {
+  for (const auto& runs : scope.request.places)
+    folders.insert(runs / federation::note_copies_folder);
+  for (const auto& console : consoles) folders.insert(console / upload_folder);
+  for (const auto& folder : folders) {
+    for (const auto& file : folder_entries(folder)) {
       if (federation::is_note_copy(file) && !of_others.contains(real_place(file)))
         copies.try_emplace(real_place(file));
     }
@@ -114,16 +121,10 @@ class Eraser {
       if (!run.folder.empty() && scope_.concerns(run)) add_run(run);
     }
     erased_.run_folders = folders_.size();
-    for (const auto& file : files_) {
-      std::error_code failure;
-      if (std::filesystem::remove_all(file, failure) > 0 && !failure) erased_.files.push_back(file);
-      if (failure) erased_.failures.push_back(refused(file, "deleted", failure));
-    }
-    for (const auto& [file, patient_option] : concerned_copies(scope_)) {
-      const Result<bool> had_rows = federation::erase_from_copy(file, patient_option, withdrawn_);
-      if (!had_rows) erased_.failures.push_back(had_rows.error());
-      if (had_rows && *had_rows) erased_.copies.push_back(file);
-    }
+    const std::set<std::filesystem::path> consoles = add_consoles();
+    for (const auto& path : files_) delete_whole(path);
+    for (const auto& [file, reading] : concerned_copies(scope_, consoles))
+      erase_from_copy(file, reading);
     for (const auto& file : queues_) {
       const Status done = erase_from_queue(file);
       if (!done) erased_.failures.push_back(done.error());
@@ -133,6 +134,35 @@ class Eraser {
   }
 
  private:
+  /// Returns their folders.
+  std::set<std::filesystem::path> add_consoles() {
+    const auto consoles = console_folders(scope_);
+    if (!consoles) {
+      erased_.failures.push_back(consoles.error());
+      return {};
+    }
+    for (const auto& folder : *consoles)
+      files_.insert_range(console_files_to_delete(folder, scope_, withdrawn_));
+    return *consoles;
+  }
+
+  void delete_whole(const std::filesystem::path& path) {
+    std::error_code failure;
+    // The request goes first, so that a running job deletes whatever it writes afterwards.
+    std::filesystem::remove(path / job_request_file, failure);
+    if (std::filesystem::remove_all(path, failure) > 0 && !failure) erased_.files.push_back(path);
+    if (failure) erased_.failures.push_back(refused(path, "deleted", failure));
+  }
+
+  void erase_from_copy(const std::filesystem::path& file, const notes::ReadOptions& reading) {
+    using federation::CopyChange;
+    const auto change = federation::erase_from_copy(file, reading, withdrawn_);
+    if (!change) return erased_.failures.push_back(change.error());
+    if (*change == CopyChange::rows_removed) erased_.copies.push_back(file);
+    if (*change == CopyChange::deleted) erased_.files.push_back(file);
+    if (*change == CopyChange::not_searched) erased_.uploads_without_ids.push_back(file);
+  }
+
   void add_hidden_states(const KnownRun& run) {
     const auto config = config_with_notes_of(run.folder);
     const auto cache = config && !config->training.cache.empty()

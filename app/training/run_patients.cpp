@@ -52,13 +52,20 @@ Status check_home_of_withdrawals(const IntendedRun& run, const std::filesystem::
   return is_new_and_internal ? check_home_of_internal_notes(run, home) : Status{};
 }
 
-/// The Python module copies a DataFrame whole, also after a withdrawal.
-Status erase_from_copies(const IntendedRun& run, std::size_t index,
-                         const std::filesystem::path& home) {
+/// The Python module and the console copy notes whole, also after a withdrawal.
+Status erase_from_copies(const IntendedRun& run, std::size_t index) {
   const federation::HospitalConfig& hospital = run.config.hospitals[index];
   for (const auto& copy : federation::note_copies_of(hospital)) {
+    HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
     HIPPOCRYPT_TRY(const auto withdrawn, federation::withdrawn_for(run.config, index, home));
-    HIPPOCRYPT_TRY_VOID(federation::erase_from_copy(copy, hospital.note_fields.patient, withdrawn));
+    HIPPOCRYPT_TRY(const auto change,
+                   federation::erase_from_copy(copy, hospital.note_fields, withdrawn));
+    if (change != federation::CopyChange::deleted) continue;
+    return Error{Errc::mismatch,
+                 fmt::format("the upload {} held patients who have withdrawn, and was deleted; "
+                             "upload it again without them, or as CSV or JSON Lines, from which "
+                             "their rows are removed",
+                             copy.string())};
   }
   return {};
 }
@@ -76,7 +83,6 @@ Status record_hospital(const IntendedRun& run, const federation::HospitalNotes& 
       .has_ids = own.file.report.has_patients,
       .lacks_noise = !is_private(run.config.privacy) && !run.config.evaluation.only};
   HIPPOCRYPT_TRY(const auto used, record_reading(home, recorded, *own.participants.check.reading));
-  HIPPOCRYPT_TRY_VOID(erase_from_copies(run, own.index, home));
   return keep_begun_patients(run, hospital.name, used, run_folder);
 }
 
@@ -84,7 +90,7 @@ Status record_hospital(const IntendedRun& run, const federation::HospitalNotes& 
 
 Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
                       RunChannel& channel) {
-  bool has_real_notes = false;
+  std::vector<std::size_t> with_real_notes;
   for (const std::size_t hospital : run.hospitals) {
     if (channel.stop()) return {};
     const auto own = run.notes.of(hospital);
@@ -97,9 +103,13 @@ Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
     if (!check.changed_ids.empty() && !run.config.privacy.allows_overlap)
       return Error{Errc::mismatch, check.changed_ids, ErrorReason::notes_overlap};
     for (const Notice& warning : check.warnings) channel.note(warning);
-    has_real_notes |= check.reading != nullptr;
+    if (check.reading) with_real_notes.push_back(hospital);
   }
-  return has_real_notes ? check_home_of_withdrawals(run, runs) : Status{};
+  if (with_real_notes.empty()) return {};
+  HIPPOCRYPT_TRY_VOID(check_home_of_withdrawals(run, runs));
+  for (const std::size_t hospital : with_real_notes)
+    HIPPOCRYPT_TRY_VOID(erase_from_copies(run, hospital));
+  return {};
 }
 
 Status check_text_of_run(const IntendedRun& run, RunChannel& channel) {

@@ -6,8 +6,9 @@
 namespace hippocrypt::app {
 
 /// Refuses a run that could not apply the withdrawals, or protect each patient. The folders in
-/// `runs` have kept their withdrawals. Errors: mismatch (the IDs are changed or missing, or the
-/// ledger home is another), those of check_unit_fits_notes and check_kept_withdrawals.
+/// `runs` have kept their withdrawals. It takes withdrawn patients out of the program's copies of
+/// the notes. Errors: mismatch (the IDs are changed or missing, the ledger home is another, or an
+/// upload was deleted), those of check_unit_fits_notes, check_kept_withdrawals and erase_from_copy.
 Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
                       RunChannel& channel);
 
@@ -16,7 +17,7 @@ Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
 Status check_text_of_run(const IntendedRun& run, RunChannel& channel);
 
 /// Records in the ledger home where the run is and whom it has read, so that `withdraw` finds it.
-/// Errors: those of record_reading and erase_from_copy.
+/// Errors: those of record_reading.
 Status record_patients(const IntendedRun& run, const std::filesystem::path& run_folder);
 
 /// Tells how a simulation has divided its groups' patients, and keeps that for the report. Errors:

@@ -161,12 +161,16 @@ std::string outcome_text(const app::WithdrawalOutcome& outcome) {
       "These review queues have cases without patient IDs, which were not erased; search them in "
       "the console, or delete them",
       path_texts(erased.queues_without_ids));
+  text += list_sentence(
+      "No patient IDs were found in these uploads; delete those that hold notes of these patients "
+      "in the console",
+      path_texts(erased.uploads_without_ids));
   for (const Error& failure : erased.failures)
     text += app::wrap_text("Not done: " + failure.detail + '.');
   return text + app::wrap_text(
-                    "Your own files are unchanged: remove the patients from exports, from the "
-                    "console's uploads and results, from tables and reports that you had written, "
-                    "from copies of run folders, and from backups.");
+                    "Your own files are unchanged: remove the patients from exports, from tables "
+                    "and reports that you had written or downloaded, from copies of run folders, "
+                    "and from backups.");
 }
 
 nlohmann::ordered_json outcome_json(const app::WithdrawalOutcome& outcome) {
@@ -189,6 +193,7 @@ nlohmann::ordered_json outcome_json(const app::WithdrawalOutcome& outcome) {
           {"runs_not_found", uses.runs_not_found},
           {"queues_not_found", path_texts(erased.queues_not_found)},
           {"queues_without_ids", path_texts(erased.queues_without_ids)},
+          {"uploads_without_ids", path_texts(erased.uploads_without_ids)},
           {"failures", failures}};
 }
 

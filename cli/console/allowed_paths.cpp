@@ -5,6 +5,7 @@
 
 #include "app/common/shipped_files.hpp"
 #include "app/pairing/hospital_pairing.hpp"
+#include "app/patients/console_files.hpp"
 #include "app/settings/document.hpp"
 #include "app/settings/load_config.hpp"
 #include "cli/support/app_names.hpp"
@@ -125,7 +126,7 @@ Status AllowedPaths::check_setting(const std::string& setting) const {
 }
 
 bool AllowedPaths::is_upload(const fs::path& file) {
-  return lies_in(real_path(file), real_path(upload_folder));
+  return lies_in(real_path(file), real_path(app::upload_folder));
 }
 
 bool AllowedPaths::confines(const fs::path& file) const {

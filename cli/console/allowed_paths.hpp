@@ -11,9 +11,6 @@
 
 namespace hippocrypt::cli {
 
-/// The folder, in the console's own, that uploads go to.
-inline constexpr const char* upload_folder = "notes";
-
 /// Whoever has the link has started the console and may name any path. Requests with the password,
 /// and uploaded configurations, are confined. Paths count as what their symbolic links lead to.
 class AllowedPaths {

@@ -12,13 +12,14 @@
 namespace hippocrypt::cli {
 namespace {
 
-constexpr const char* jobs_folder = "results";
 constexpr int job_version = 1, most_running_jobs = 4;
 
 }  // namespace
 
 Result<Job> Job::create(Json request) {
-  HIPPOCRYPT_TRY(auto folder, federation::create_run_folder(jobs_folder, text_in(request, "work")));
+  HIPPOCRYPT_TRY(auto folder,
+                 federation::create_run_folder(app::results_folder, text_in(request, "work")));
+  app::record_console_folder();
   Job job{std::move(folder)};
   request["version"] = job_version;
   request["created"] = std::time(nullptr);
@@ -30,7 +31,7 @@ Result<Job> Job::create(Json request) {
 }
 
 Result<Job> Job::find(const std::string& name) {
-  Job job{std::filesystem::path{jobs_folder} / name};
+  Job job{std::filesystem::path{app::results_folder} / name};
   if (is_plain_name(name) && field_in(stored_json(job.request_file()), "version") == job_version)
     return job;
   return Error{Errc::not_found, "there is no result '" + name + "'; it may have been deleted"};
@@ -38,7 +39,7 @@ Result<Job> Job::find(const std::string& name) {
 
 std::vector<Job> Job::all() {
   std::vector<Job> jobs;
-  for (const auto& folder : folder_entries(jobs_folder)) {
+  for (const auto& folder : folder_entries(app::results_folder)) {
     if (auto job = find(folder.filename().string())) jobs.push_back(std::move(*job));
   }
   return jobs;
@@ -57,6 +58,10 @@ Status Job::remove() const {
   if (!process().is_running()) return delete_path(folder_);
   return Error{Errc::unavailable, name() + " is running; stop it before you delete it"};
 }
+
+bool Job::is_erased() const { return !is_there(request_file()); }
+
+Status Job::remove_if_erased() const { return is_erased() ? delete_path(folder_) : Status{}; }
 
 Json Job::state() const {
   Json state = process().state();

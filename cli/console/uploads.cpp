@@ -7,17 +7,19 @@
 #include <mutex>
 
 #include <set>
+#include "app/patients/console_files.hpp"
 #include "app/settings/document.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/random.hpp"
-#include "cli/console/allowed_paths.hpp"
 #include "cli/console/files.hpp"
+#include "federation/client/data/note_copies.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 namespace fs = std::filesystem;
+using app::upload_folder;
 
 constexpr std::uint64_t most_upload_bytes = std::uint64_t{4} << 30;
 
@@ -52,11 +54,12 @@ Result<fs::path> name_upload(const fs::path& received, const fs::path& name) {
   for (int i = 2; is_taken(); ++i) {
     path = folder / (name.stem().string() + '-' + std::to_string(i) + name.extension().string());
   }
+  // A file that is there already may be the user's only one, so it never becomes an upload.
+  if (is_there(path)) return path;
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(federation::upload_mark_of(path), {}));
   fs::rename(received, path, failure);
   if (!failure) return path;
-  Error error{Errc::io, path.string() + ": cannot be written: " + failure.message()};
-  fs::remove(received, failure);
-  return error;
+  return Error{Errc::io, path.string() + ": cannot be written: " + failure.message()};
 }
 
 }  // namespace
@@ -83,14 +86,17 @@ Result<fs::path> store_upload(const std::string& name, net::HttpExchange& exchan
         "names that end in .account are reserved for privacy account markers; rename the file"};
   }
   HIPPOCRYPT_TRY_VOID(create_private_folder(upload_folder));
+  app::record_console_folder();
   std::array<std::uint8_t, 8> unique{};
   SystemRandom{}.fill(unique);
-  const fs::path received = fs::path{upload_folder} / (".upload-" + to_hex(unique));
+  const fs::path received = fs::path{upload_folder} / (app::arriving_upload + to_hex(unique));
   HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(received, Readers::owner));
   HIPPOCRYPT_TRY_VOID(exchange.read_body(
       most_upload_bytes, [&file](std::string_view piece) { return file.append(as_bytes(piece)); }));
   HIPPOCRYPT_TRY_VOID(file.commit());
-  return name_upload(received, own);
+  auto path = name_upload(received, own);
+  HIPPOCRYPT_TRY_VOID(remove_file(received));
+  return path;
 }
 
 std::vector<fs::path> list_uploads() {
@@ -107,6 +113,7 @@ Status delete_upload(const std::string& name) {
   }
   if (app::Document::load(path, {})) retired_uploads.insert(path);
   HIPPOCRYPT_TRY_VOID(delete_path(path));
+  HIPPOCRYPT_TRY_VOID(remove_file(federation::upload_mark_of(path)));
   return delete_path(path.string() + ".account");
 }
 

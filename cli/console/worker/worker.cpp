@@ -1,6 +1,7 @@
 #include "cli/console/worker/worker.hpp"
 
 #include <algorithm>
+#include <csignal>
 #include <iostream>
 #include "app/common/interrupt.hpp"
 #include "app/hub/download.hpp"
@@ -20,15 +21,21 @@ Result<Json> job_result(const Job& job, JobProgress& progress) {
   return Json{{"bytes", model.bytes}};
 }
 
-Status run_job(const std::string& name) {
-  app::install_interrupt_handler();
-  HIPPOCRYPT_TRY(const Job job, Job::find(name));
+Status store_result(const Job& job) {
   JobProgress progress{job};
   Result<Json> outcome = job_result(job, progress);
   progress.flush();
   HIPPOCRYPT_TRY(Json result, std::move(outcome));
   result["warnings"] = progress.warnings();
   return store_json(job.result_file(), result);
+}
+
+Status run_job(const std::string& name) {
+  app::install_interrupt_handler();
+  HIPPOCRYPT_TRY(const Job job, Job::find(name));
+  const Status stored = store_result(job);
+  HIPPOCRYPT_TRY_VOID(job.remove_if_erased());
+  return stored;
 }
 
 }  // namespace
@@ -61,6 +68,10 @@ void JobProgress::note(const Notice& notice) {
 }
 
 void JobProgress::store(std::string_view detail) {
+  if (job_.is_erased()) {
+    if (!app::interrupt_flag()) std::raise(SIGTERM);  // A second signal would end the process.
+    return;
+  }
   stored_ = Clock::now();
   const std::uint64_t total = std::max(expected_, total_), left = total_ - done_;
   Json state{{"title", title_}, {"done", total - left}, {"total", total}, {"detail", detail}};
@@ -68,7 +79,7 @@ void JobProgress::store(std::string_view detail) {
     const std::chrono::duration<double> time = stored_ - began_;
     state["seconds_left"] = time.count() * static_cast<double>(left) / static_cast<double>(done_);
   }
-  (void)store_json(file_, state);  // Writing the result reports a full disk.
+  (void)store_json(job_.progress_file(), state);  // Writing the result reports a full disk.
 }
 
 Status run_console_worker(const std::string& work, const std::string& job) {

@@ -10,10 +10,11 @@
 
 namespace hippocrypt::cli {
 
-/// Keeps {title, done, total, detail, seconds_left} in a job's folder. Any thread may call it.
+/// Keeps {title, done, total, detail, seconds_left} in a job's folder, and interrupts a job that
+/// was erased. Any thread may call it.
 class JobProgress final : public ProgressListener {
  public:
-  explicit JobProgress(const Job& job) : file_{job.progress_file()} {}
+  explicit JobProgress(const Job& job) : job_{job} {}
 
   /// Stores the last count, which a stopped job keeps showing.
   void flush();
@@ -31,7 +32,7 @@ class JobProgress final : public ProgressListener {
   using Clock = std::chrono::steady_clock;
   void store(std::string_view detail);
 
-  const std::filesystem::path file_;
+  const Job job_;
   std::mutex mutex_;  // guards all below
   std::string title_;
   std::uint64_t expected_ = 0, total_ = 0, done_ = 0;

@@ -1,40 +1,22 @@
 #include "federation/client/data/note_copies.hpp"
 
 #include <algorithm>
-#include <fstream>
-#include <nlohmann/json.hpp>
-#include <ranges>
 
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "base/folder_entries.hpp"
+#include "federation/client/data/withdrawn_rows.hpp"
+#include "federation/common/hospital_files.hpp"
+#include "task/notes/note_file.hpp"
 #include "task/notes/reading/field_names.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-/// Returns the field that the option names, on either side of "NOTES=TABLE", or else the one that
-/// the reader prefers.
-std::optional<std::size_t> place_of_patient(std::span<const std::string> names,
-                                            std::string_view option) {
-  for (const auto given : std::views::split(option, '=')) {
-    if (const auto place = notes::place_of_field(names, std::string_view{given})) return place;
-  }
-  const auto best = std::ranges::min_element(names, {}, notes::rank_id_name);
-  if (best == names.end() || !notes::rank_id_name(*best).names_patient()) return std::nullopt;
-  return best - names.begin();
-}
-
-/// Returns the row's patient ID, or an empty text.
-std::string patient_of_row(const std::string& line, std::string_view option) {
-  const auto row = nlohmann::json::parse(line, nullptr, false);
-  if (!row.is_object()) return {};
-  std::vector<std::string> names;
-  for (const auto& field : row.items()) names.push_back(field.key());
-  const auto place = place_of_patient(names, option);
-  if (!place) return {};
-  const nlohmann::json& id = row.at(names[*place]);
-  return id.is_string() ? id.get<std::string>() : id.dump();
+std::vector<std::filesystem::path> files_with_patients(const HospitalConfig& hospital) {
+  std::vector<std::filesystem::path> files = note_files_of(hospital);
+  if (!hospital.note_fields.label_file.empty()) files.emplace_back(hospital.note_fields.label_file);
+  return files;
 }
 
 /// A rewrite that was killed leaves a part of the copy under a temporary name.
@@ -45,39 +27,71 @@ Status remove_unfinished_rewrites(const std::filesystem::path& copy) {
   return {};
 }
 
+/// Returns whether the readers find a withdrawn patient, or nothing if they find no patient IDs.
+std::optional<bool> holds_withdrawn_notes(const std::filesystem::path& file,
+                                          notes::ReadOptions options,
+                                          const WithdrawnPatients& withdrawn) {
+  for (const auto further_file : notes::file_options) (options.*further_file).clear();
+  options.within = options.date = options.case_field = "";
+  options.label = options.split = "none";
+  options.patient.resize(std::min(options.patient.find('='), options.patient.size()));
+  if (notes::is_switched_off(options.patient)) options.patient.clear();
+  options.where.clear();
+  options.asked = {};
+  options.needs_patients = false;
+  const auto read = notes::read_notes(file, options);
+  if (!read || !read->report.has_patients) return std::nullopt;
+  return std::ranges::any_of(read->notes, [&withdrawn](const notes::Note& note) {
+    return withdrawn.has_id(note.patient_id);
+  });
+}
+
 }  // namespace
 
+std::filesystem::path upload_mark_of(const std::filesystem::path& file) {
+  return file.parent_path() / ".uploads" / file.filename();
+}
+
 bool is_note_copy(const std::filesystem::path& file) {
-  return file.parent_path().filename() == note_copies_folder && file.extension() == ".jsonl";
+  if (file.parent_path().filename() == note_copies_folder) return file.extension() == ".jsonl";
+  return file.has_filename() && is_there(upload_mark_of(file));
 }
 
 std::vector<std::filesystem::path> note_copies_of(const HospitalConfig& hospital) {
-  std::vector<std::filesystem::path> files = hospital.deal.pool;
-  files.push_back(hospital.notes);
-  for (const auto option : notes::file_options) files.emplace_back(hospital.note_fields.*option);
+  std::vector<std::filesystem::path> files = files_with_patients(hospital);
   std::erase_if(files, std::not_fn(is_note_copy));
   return files;
 }
 
-Result<bool> erase_from_copy(const std::filesystem::path& file, const std::string& patient_option,
-                             const WithdrawnPatients& withdrawn) {
-  if (withdrawn.empty() || !is_there(file)) return false;
+Result<CopyChange> erase_from_copy(const std::filesystem::path& file,
+                                   const notes::ReadOptions& reading,
+                                   const WithdrawnPatients& withdrawn) {
+  if (withdrawn.empty() || !is_there(file)) return CopyChange::none;
   // Otherwise a run that begins could put back the rows that `withdraw` has just removed.
   HIPPOCRYPT_TRY(const FileLock lock, FileLock::take(file.parent_path() / ".lock"));
   HIPPOCRYPT_TRY_VOID(remove_unfinished_rewrites(file));
-  std::ifstream rows{file, std::ios::binary};
-  HIPPOCRYPT_TRY(AtomicFile kept, AtomicFile::create(file, Readers::owner));
-  bool has_erased = false;
-  for (std::string line; std::getline(rows, line);) {
-    if (withdrawn.has_id(patient_of_row(line, patient_option))) {
-      has_erased = true;
-    } else {
-      HIPPOCRYPT_TRY_VOID(kept.append(as_bytes(line += '\n')));
-    }
+  HIPPOCRYPT_TRY(const WithdrawnRows rows, find_withdrawn_rows(file, reading, withdrawn));
+  if (!rows.lines.empty()) HIPPOCRYPT_TRY_VOID(remove_rows(file, rows));
+  const CopyChange change = rows.lines.empty() ? CopyChange::none : CopyChange::rows_removed;
+  if (!is_there(upload_mark_of(file))) return change;
+  const std::optional<bool> holds_them = holds_withdrawn_notes(file, reading, withdrawn);
+  if (!holds_them) return rows.has_patient_field ? change : CopyChange::not_searched;
+  if (!*holds_them) return change;
+  HIPPOCRYPT_TRY_VOID(remove_file(file));
+  HIPPOCRYPT_TRY_VOID(remove_file(upload_mark_of(file)));
+  return CopyChange::deleted;
+}
+
+Status check_uploads_exist(const HospitalConfig& hospital) {
+  for (const std::filesystem::path& file : files_with_patients(hospital)) {
+    if (is_there(file) || !is_there(upload_mark_of(file).parent_path())) continue;
+    return Error{Errc::not_found,
+                 "the upload " + file.string() +
+                     " does not exist, perhaps because a withdrawal has deleted it; upload the "
+                     "notes under this name again, without patients who have withdrawn, or end a "
+                     "stopped run with `hippocrypt finish`"};
   }
-  if (!rows.eof()) return Error{Errc::io, file.string() + " cannot be read; check its permissions"};
-  if (has_erased) HIPPOCRYPT_TRY_VOID(kept.commit());
-  return has_erased;
+  return {};
 }
 
 }  // namespace hippocrypt::federation

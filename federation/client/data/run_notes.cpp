@@ -6,6 +6,7 @@
 
 #include "base/file.hpp"
 #include "federation/client/data/cohort_selection.hpp"
+#include "federation/client/data/note_copies.hpp"
 #include "federation/client/data/other_readings.hpp"
 #include "federation/client/data/value_check.hpp"
 
@@ -57,6 +58,7 @@ Result<DealtNotes>& RunNotes::dealt() {
 Result<notes::NoteFile> RunNotes::read_export(std::size_t hospital) {
   const HospitalConfig& own = config_.hospitals[hospital];
   if (supply_.by_hospital.contains(own.name)) return std::move(supply_.by_hospital[own.name]);
+  HIPPOCRYPT_TRY_VOID(check_uploads_exist(own));
   if (own.deal.pool.empty()) return read_file(own.notes, own.note_fields);
   if (!dealt()) return dealt().error();
   return std::move(dealt()->files[hospital]).value_or(notes::NoteFile{});

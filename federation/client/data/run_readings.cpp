@@ -24,6 +24,21 @@ std::string name_of_place(const std::filesystem::path& path) {
   return to_hex(sha256(as_bytes(path.string()))).substr(0, 16);
 }
 
+Status record_place(const std::filesystem::path& records, const std::filesystem::path& path) {
+  const std::filesystem::path place = absolute_place(path);
+  const auto file = records / (name_of_place(place) + ".path");
+  return is_there(file) ? Status{} : write_file_atomically(file, as_bytes(place.string()));
+}
+
+Result<std::vector<std::filesystem::path>> recorded_places(const std::filesystem::path& records) {
+  std::vector<std::filesystem::path> places;
+  for (const auto& file : folder_entries(records)) {
+    if (file.extension() != ".path") continue;
+    HIPPOCRYPT_TRY(places.emplace_back(), read_text_file(file, most_record_bytes));
+  }
+  return places;
+}
+
 /// A run that takes the folder of a deleted one gets the same files.
 std::filesystem::path file_of_run(const std::filesystem::path& home, const RecordedRun& run,
                                   const char* extension) {
@@ -145,20 +160,21 @@ Result<IdForms> recorded_id_forms(const std::filesystem::path& home, const std::
 
 Status record_queue(const std::filesystem::path& home, const std::string& hospital,
                     const std::filesystem::path& queue) {
-  const std::filesystem::path place = absolute_place(queue);
-  const auto file =
-      privacy::readings_folder(home, hospital) / "queues" / (name_of_place(place) + ".path");
-  return is_there(file) ? Status{} : write_file_atomically(file, as_bytes(place.string()));
+  return record_place(privacy::readings_folder(home, hospital) / "queues", queue);
 }
 
 Result<std::vector<std::filesystem::path>> recorded_queues(const std::filesystem::path& home,
                                                            const std::string& hospital) {
-  std::vector<std::filesystem::path> queues;
-  for (const auto& file : folder_entries(privacy::readings_folder(home, hospital) / "queues")) {
-    if (file.extension() != ".path") continue;
-    HIPPOCRYPT_TRY(queues.emplace_back(), read_text_file(file, most_record_bytes));
-  }
-  return queues;
+  return recorded_places(privacy::readings_folder(home, hospital) / "queues");
+}
+
+Status record_console(const std::filesystem::path& home, const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY_VOID(create_private_folder(home));
+  return record_place(home / "consoles", folder);
+}
+
+Result<std::vector<std::filesystem::path>> recorded_consoles(const std::filesystem::path& home) {
+  return recorded_places(home / "consoles");
 }
 
 }  // namespace hippocrypt::federation

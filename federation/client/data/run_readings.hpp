@@ -55,4 +55,8 @@ Status record_queue(const std::filesystem::path& home, const std::string& hospit
 Result<std::vector<std::filesystem::path>> recorded_queues(const std::filesystem::path& home,
                                                            const std::string& hospital);
 
+/// Notes the folder of a console that keeps uploads or results, for the same purpose.
+Status record_console(const std::filesystem::path& home, const std::filesystem::path& folder);
+Result<std::vector<std::filesystem::path>> recorded_consoles(const std::filesystem::path& home);
+
 }  // namespace hippocrypt::federation

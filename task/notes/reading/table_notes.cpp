@@ -18,14 +18,6 @@ struct NoteTableLayout {
   TableHeader header;
 };
 
-Result<TableQuotes> table_quotes_of(const ReadOptions& options) {
-  if (options.quotes.empty()) return TableQuotes::unsaid;
-  if (options.quotes == "doubled") return TableQuotes::doubled;
-  if (options.quotes == "backslash") return TableQuotes::backslash;
-  if (options.quotes == "none") return TableQuotes::none;
-  return Error{Errc::invalid_config, "quotes must be 'doubled', 'backslash' or 'none'"};
-}
-
 TableHeader note_header_among(std::span<LeadingRow> rows, const FieldFinder& finder) {
   HeaderSearch search{finder};
   for (LeadingRow& row : rows) search.add(row.line, std::move(row.cells));

@@ -20,6 +20,14 @@ char line_end_of(std::string_view start) {
 
 }  // namespace
 
+Result<TableQuotes> table_quotes_of(const ReadOptions& options) {
+  if (options.quotes.empty()) return TableQuotes::unsaid;
+  if (options.quotes == "doubled") return TableQuotes::doubled;
+  if (options.quotes == "backslash") return TableQuotes::backslash;
+  if (options.quotes == "none") return TableQuotes::none;
+  return Error{Errc::invalid_config, "quotes must be 'doubled', 'backslash' or 'none'"};
+}
+
 Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take, bool tries_none) {
   given.line_end = line_end_of(file.start());
   for (const char separator : {'\0', ',', ';', '\t', '|'}) {

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "base/trim.hpp"
+#include "task/notes/read_options.hpp"
 #include "task/notes/reading/tables/text_rows.hpp"
 
 namespace hippocrypt::notes {
@@ -13,6 +14,9 @@ namespace hippocrypt::notes {
 inline constexpr std::size_t most_leading_rows = 20;
 
 inline void trim_cell(std::string& cell) { cell = without_outer_spaces(cell); }
+
+/// Errors: invalid_config.
+Result<TableQuotes> table_quotes_of(const ReadOptions& options);
 
 struct LeadingRow {
   std::size_t line = 0;
