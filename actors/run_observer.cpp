@@ -42,6 +42,13 @@ void MeanLoss::add(double loss) {
   ++count;
 }
 
+federation::EvaluationResult with_origin(federation::EvaluationResult result,
+                                         const std::filesystem::path& run_folder) {
+  if (const auto origin = federation::read_kept_origin(run_folder); origin && !origin->empty())
+    result.starts_untrained = false;
+  return result;
+}
+
 void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
 
 Status RunObserver::keep_evaluation(const federation::FederationConfig& config) {
@@ -49,12 +56,11 @@ Status RunObserver::keep_evaluation(const federation::FederationConfig& config) 
   const auto early_end = federation::early_end_of(run_folder_);
   record_.rounds = std::min(early_end.value_or(UINT32_MAX), record_.rounds_planned);
   if (!config.evaluation.is_enabled() || (early_end && evaluation_.empty())) return {};
-  HIPPOCRYPT_TRY(auto result, with_history(federation::EvaluationResult::of(config), evaluation_));
-  if (const auto origin = federation::read_kept_origin(run_folder_); origin && !origin->empty())
-    result.starts_untrained = false;
+  HIPPOCRYPT_TRY(const auto result,
+                 with_history(federation::EvaluationResult::of(config), evaluation_));
   record_.rounds = result.history.rounds_trained;
   return write_file_atomically(run_folder_ / "adapter" / federation::evaluation_file,
-                               encode_evaluation(result));
+                               encode_evaluation(with_origin(result, run_folder_)));
 }
 
 void RunObserver::take(const federation::RunOrigin& origin) {

@@ -15,6 +15,7 @@
 #include "federation/common/round_messages.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/common/site_messages.hpp"
+#include "federation/evaluation/evaluation_result.hpp"
 #include "federation/report/metrics_writer.hpp"
 #include "model/lora/lora_adapter.hpp"
 
@@ -33,6 +34,10 @@ struct MeanLoss {
 
 /// Returns the last event of a run, without its failing hospitals.
 events::RunEnd run_end(const federation::RunRecord& record, const Status& outcome);
+
+/// Adds what the settings do not say: whether the run has begun from another run's adapter.
+federation::EvaluationResult with_origin(federation::EvaluationResult result,
+                                         const std::filesystem::path& run_folder);
 
 class RunObserver {
  public:

@@ -26,11 +26,10 @@ void remove_notes_of(const federation::WithdrawnPatients& withdrawn,
 
 Status leave_out_withdrawn(federation::NoteSequences& read, const std::string& file,
                            const std::string& hospital) {
-  using federation::WithdrawnPatients;
   HIPPOCRYPT_TRY(const auto home, federation::ledger_home({}));
   const bool has_account = std::ranges::contains(privacy::account_names(home), hospital);
-  HIPPOCRYPT_TRY(const auto withdrawn, has_account ? WithdrawnPatients::of_account(home, hospital)
-                                                   : WithdrawnPatients::of_home(home));
+  const std::string account = has_account ? hospital : "";
+  HIPPOCRYPT_TRY(const auto withdrawn, federation::WithdrawnPatients::read(home, account));
   if (withdrawn.empty()) return {};
   remove_notes_of(withdrawn, read);
   if (read.notes.empty())
@@ -38,14 +37,12 @@ Status leave_out_withdrawn(federation::NoteSequences& read, const std::string& f
                  "every patient in " + file + " has withdrawn; give other notes"};
   const federation::Reading reading{.notes = federation::digest_notes(read.notes),
                                     .id_forms = federation::usual_id_forms(read.notes)};
-  HIPPOCRYPT_TRY(const bool has_other_ids,
-                 may_hide_withdrawals(home, has_account ? hospital : "", withdrawn, reading));
-  if (read.reading.has_patients && !has_other_ids) return {};
-  return Error{Errc::mismatch,
-               file +
-                   " lacks the patient IDs of earlier exports, so it may hold patients who have "
-                   "withdrawn; read it with the IDs that they had, or name the account of "
-                   "another hospital with --hospital"};
+  HIPPOCRYPT_TRY(const std::string doubt, doubt_about_withdrawals(home, account, withdrawn, reading,
+                                                                  read.reading.has_patients));
+  if (doubt.empty()) return {};
+  return Error{Errc::mismatch, file + ' ' + doubt +
+                                   "; read it with the IDs that they had, or name the account of "
+                                   "another hospital with --hospital"};
 }
 
 }  // namespace hippocrypt::app

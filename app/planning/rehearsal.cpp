@@ -9,6 +9,7 @@
 #include "base/file.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/client/state/known_notes.hpp"
+#include "federation/common/hospital_files.hpp"
 #include "task/notes/option_table.hpp"
 
 namespace hippocrypt::app {
@@ -74,12 +75,14 @@ Result<std::size_t> checked_patients(const Document& simulation) {
   std::size_t least = SIZE_MAX;
   for (const std::size_t hospital : config.all_hospitals()) {
     HIPPOCRYPT_TRY(const auto* own, notes.of(hospital));
-    const Status is_unknown = federation::check_has_no_account(config, *own);
-    if (!is_unknown && is_unknown.error().code == Errc::mismatch)
-      return real_notes_error(config.hospitals[hospital].notes, "a privacy account knows");
-    HIPPOCRYPT_TRY_VOID(is_unknown);
     least = std::min(least, own->file.report.train_patients);
   }
+  const Status is_unknown = federation::check_has_no_account(notes, config.all_hospitals());
+  if (!is_unknown && is_unknown.error().code == Errc::mismatch) {
+    const auto files = federation::note_files_of(config.hospitals.front());
+    return real_notes_error(files.front(), "a privacy account knows");
+  }
+  HIPPOCRYPT_TRY_VOID(is_unknown);
   return least;
 }
 

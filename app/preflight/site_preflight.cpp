@@ -30,6 +30,7 @@
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/client/backend/run_engine.hpp"
+#include "federation/client/data/language_check.hpp"
 #include "federation/client/data/patient_unit.hpp"
 #include "federation/client/data/value_check.hpp"
 #include "federation/client/state/own_account.hpp"
@@ -93,6 +94,8 @@ std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index, b
     const Status protects =
         federation::check_unit_fits_notes(notes.config(), index, (*own)->file.report);
     if (!protects) return {failed(name, protects.error().detail)};
+    const Status masks = federation::check_masking_fits(notes.config(), **own);
+    if (!masks) return {failed(name, masks.error().detail)};
   }
   const auto of_cases = own ? check_cases((*own)->file.report) : std::vector<Check>{};
   const auto data = read_data(notes, index);

@@ -15,6 +15,7 @@
 #include "app/training/peft_notice.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/client/data/language_check.hpp"
 #include "federation/client/data/value_check.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/known_notes.hpp"
@@ -153,6 +154,10 @@ void warn_of_ignored_settings(const IntendedRun& run, RunChannel& channel) {
 
 Status check_notes(const IntendedRun& run, RunChannel& channel) {
   std::vector<std::size_t> readable;
+  for (const std::size_t index : run.hospitals) {
+    if (!channel.stop() && run.notes.of(index)) readable.push_back(index);
+  }
+  HIPPOCRYPT_TRY_VOID(federation::check_has_no_account(run.notes, readable));
   std::set<std::string> warned;  // The hospitals of a group share their files.
   for (const std::size_t index : run.hospitals) {
     if (channel.stop()) break;
@@ -162,9 +167,10 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     if (!loaded) return unreadable_notes(run, loaded.error());
     const federation::HospitalNotes& own = **loaded;
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
-    HIPPOCRYPT_TRY_VOID(federation::check_has_no_account(run.config, own));
-    if (!run.resumed) HIPPOCRYPT_TRY_VOID(federation::check_values_fit(run.config, own));
-    readable.push_back(index);
+    if (!run.resumed) {
+      HIPPOCRYPT_TRY_VOID(federation::check_values_fit(run.config, own));
+      HIPPOCRYPT_TRY_VOID(federation::check_masking_fits(run.config, own));
+    }
     warn_of_moved_split(run, own, channel);
     if (run.config.privacy.ledger != federation::LedgerPlace::run) {
       channel.tell(events::Note{.source = {},

@@ -10,8 +10,8 @@
 #include "app/planning/noise_advice.hpp"
 #include "app/records/runs/learning_curve.hpp"
 #include "app/records/runs/run_result.hpp"
-#include "app/training/verdict_remarks.hpp"
 #include "base/file.hpp"
+#include "federation/common/config_warnings.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "actors/run_observer.hpp"
 #include "app/records/runs/learning_curve.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "app/training/train_evaluation.hpp"
 #include "base/file.hpp"
 #include "base/parse.hpp"
-#include "federation/adapter/adapter_statement.hpp"
 #include "federation/aggregator/run_journal.hpp"
 #include "federation/client/state/best_model.hpp"
 
@@ -34,10 +34,7 @@ Result<StoppedResult> result_by_private_scores(const std::filesystem::path& fold
                                                ByteView saved) {
   HIPPOCRYPT_TRY(const auto tracker, federation::EvaluationTracker::read(saved));
   if (!tracker.has_result()) return StoppedResult{};
-  federation::EvaluationResult scores = tracker.result();
-  if (const auto origin = federation::read_kept_origin(folder); origin && !origin->empty())
-    scores.starts_untrained = false;
-  return StoppedResult{tracker.kept_adapter(), std::move(scores)};
+  return StoppedResult{tracker.kept_adapter(), actors::with_origin(tracker.result(), folder)};
 }
 
 /// Returns whether a round after the best one was measured, and was worse.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text_table.hpp"
+#include "federation/common/config_warnings.hpp"
 #include "task/notes/bootstrap.hpp"
 
 namespace hippocrypt::app {
@@ -31,10 +32,6 @@ bool training_loss_fell(const LearningCurve& curve, double round) {
 }
 
 }  // namespace
-
-bool may_advise(const federation::FederationConfig& config) {
-  return !is_private(config.privacy) || config.privacy.ledger != federation::LedgerPlace::dataset;
-}
 
 std::string curve_remarks(const federation::FederationConfig& config,
                           const federation::RunRecord& record, const LearningCurve& curve) {

@@ -9,10 +9,6 @@
 
 namespace hippocrypt::app {
 
-/// Returns whether exact figures may guide a run's settings. They may not if the run promises
-/// privacy to real patients, since its epsilon does not cover such a choice.
-bool may_advise(const federation::FederationConfig& config);
-
 /// Returns sentences on early stopping, overfitting and the model that was kept. Each begins with a
 /// space, and there are none for a run whose held-out loss was lowest at its end, or which gets
 /// no advice.

@@ -21,8 +21,9 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
                    "State that these patients were never trained on: `join` needs it once, when "
                    "the hospital has no privacy account yet");
   command.add_flag("--allow-overlap", flags.allow_overlap,
-                   "Begin although another account may have the same patients, or their IDs are "
-                   "missing or have changed; later statements warn of it");
+                   "Begin although another account or cohort may have the same patients, of which "
+                   "later statements warn. It also confirms that the notes hold no withdrawn "
+                   "patient, where their IDs or the ledger home cannot show that");
   if (command.get_name() != "join") {
     command.add_flag("--allow-not-private", flags.allow_not_private,
                      "Run although the base, the start or a model that touched the notes was "

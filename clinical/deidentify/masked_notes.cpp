@@ -1,5 +1,7 @@
 // Masks the notes of a training run, for task/notes/masking.hpp.
 
+#include <algorithm>
+
 #include "clinical/deidentify/driver.hpp"
 #include "task/notes/masking.hpp"
 #include "task/notes/prompt_pair.hpp"
@@ -61,6 +63,11 @@ Result<MaskingReport> mask_identifiers(std::span<Note> notes,
   }
   report.other_languages = languages.warning();
   return report;
+}
+
+bool is_in_other_language(const Note& note) {
+  return privacy::shows_other_language(note.text) || privacy::shows_other_language(note.prompt) ||
+         std::ranges::any_of(note.turns, privacy::shows_other_language, &Turn::text);
 }
 
 }  // namespace hippocrypt::notes

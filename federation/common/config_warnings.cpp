@@ -100,4 +100,8 @@ std::vector<Notice> encryption_warnings(const EncryptionConfig& encryption) {
   return {Notice::warning("weak_parameters", params->warning())};
 }
 
+bool may_advise(const FederationConfig& config) {
+  return !is_private(config.privacy) || config.privacy.ledger != LedgerPlace::dataset;
+}
+
 }  // namespace hippocrypt::federation

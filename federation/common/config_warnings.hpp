@@ -17,4 +17,8 @@ std::vector<Notice> setting_warnings(const FederationConfig& config);
 /// Returns the warnings that also apply to inference: weak parameters, if a blind server is used.
 std::vector<Notice> encryption_warnings(const EncryptionConfig& encryption);
 
+/// Returns whether exact counts and losses may guide a run's settings. They may not if the run
+/// promises privacy to real patients, since its epsilon does not cover such a choice.
+bool may_advise(const FederationConfig& config);
+
 }  // namespace hippocrypt::federation

@@ -1,6 +1,7 @@
 #include "privacy/registry/account_overlap.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include <fmt/core.h>
@@ -13,13 +14,35 @@
 namespace hippocrypt::privacy {
 namespace {
 
-bool has_charged_for(const std::filesystem::path& ledger_file,
-                     const std::vector<Hash256>& fingerprints) {
-  const auto ledger = Ledger::open_to_read(ledger_file);
-  return ledger && std::ranges::any_of(ledger->rows(), [&](const LedgerRow& row) {
-           return std::ranges::find(fingerprints, row.entry.dataset) != fingerprints.end();
-         });
-}
+/// Holds what the ledger home knows of the notes of one account.
+class NotesOfAccount {
+ public:
+  NotesOfAccount(const std::filesystem::path& home, const std::string& name)
+      : tags_{read_tags(tags_file(home, name))},
+        ledger_file_{HospitalAccount::ledger_file(home, name)} {}
+
+  bool has_tags() const { return tags_.has_value(); }
+  bool shares(const NoteTags& keyed) const { return tags_ && common_notes(keyed, *tags_) > 0; }
+
+  bool was_charged_for(const std::vector<Hash256>& fingerprints) {
+    if (fingerprints.empty()) return false;
+    if (!datasets_) datasets_ = charged_datasets();
+    return std::ranges::find_first_of(fingerprints, *datasets_) != fingerprints.end();
+  }
+
+ private:
+  std::set<Hash256> charged_datasets() const {
+    std::set<Hash256> datasets;
+    if (const auto ledger = Ledger::open_to_read(ledger_file_)) {
+      for (const LedgerRow& row : ledger->rows()) datasets.insert(row.entry.dataset);
+    }
+    return datasets;
+  }
+
+  Result<NoteTags> tags_;
+  std::filesystem::path ledger_file_;
+  std::optional<std::set<Hash256>> datasets_;  ///< are read when they are first needed
+};
 
 }  // namespace
 
@@ -38,27 +61,37 @@ std::filesystem::path tags_file(const std::filesystem::path& home, const std::st
 
 AccountStanding standing_in(const std::filesystem::path& home, const std::string& hospital,
                             const NotesIdentity& keyed, const std::string& registry) {
-  std::set<std::string> names = all_accounts(home);
-  AccountStanding standing;
-  standing.is_new = names.erase(hospital) == 0;
-  standing.others.assign(names.begin(), names.end());
-  std::set<std::string> named{keyed.accounts.begin(), keyed.accounts.end()};
-  named.erase(NotesMarker{registry, hospital}.digest());
-  for (const std::string& name : standing.others) {
-    const auto tags = read_tags(tags_file(home, name));
-    const bool overlaps =
-        named.erase(NotesMarker{registry, name}.digest()) > 0 ||
-        (tags && common_notes(keyed.tags, *tags) > 0) ||
-        (standing.is_new &&
-         has_charged_for(HospitalAccount::ledger_file(home, name), keyed.fingerprints));
-    if (overlaps) {
-      standing.overlapping.push_back(name);
-    } else if (!tags) {
-      standing.untagged.push_back(name);
+  return std::move(standings_in(home, hospital, {&keyed, 1}, registry).front());
+}
+
+std::vector<AccountStanding> standings_in(const std::filesystem::path& home,
+                                          const std::string& hospital,
+                                          std::span<const NotesIdentity> keyed,
+                                          const std::string& registry) {
+  std::set<std::string> others = all_accounts(home);
+  const bool is_new = others.erase(hospital) == 0;
+  std::vector<AccountStanding> standings(keyed.size(),
+                                         {is_new, {others.begin(), others.end()}, {}, {}});
+  std::set<std::string> marks_of_home{NotesMarker{registry, hospital}.digest()};
+  for (const std::string& name : others) {
+    NotesOfAccount account{home, name};
+    const std::string mark = NotesMarker{registry, name}.digest();
+    marks_of_home.insert(mark);
+    for (auto&& [notes, standing] : std::views::zip(keyed, standings)) {
+      if (std::ranges::contains(notes.accounts, mark) || account.shares(notes.tags) ||
+          (is_new && account.was_charged_for(notes.fingerprints))) {
+        standing.overlapping.push_back(name);
+      } else if (!account.has_tags()) {
+        standing.untagged.push_back(name);
+      }
     }
   }
-  if (!named.empty()) standing.overlapping.emplace_back(account_of_other_home);
-  return standing;
+  const auto is_of_home = [&](const std::string& mark) { return marks_of_home.contains(mark); };
+  for (auto&& [notes, standing] : std::views::zip(keyed, standings)) {
+    if (!std::ranges::all_of(notes.accounts, is_of_home))
+      standing.overlapping.emplace_back(account_of_other_home);
+  }
+  return standings;
 }
 
 Status remember_notes(const std::filesystem::path& home, const std::string& hospital,

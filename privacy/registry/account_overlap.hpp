@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,12 @@ std::filesystem::path tags_file(const std::filesystem::path& home, const std::st
 /// cannot be read counts as untagged, so that its damage stops no other hospital.
 AccountStanding standing_in(const std::filesystem::path& home, const std::string& hospital,
                             const NotesIdentity& keyed, const std::string& registry = {});
+
+/// Does the same for each of several sets of notes, and reads every account once.
+std::vector<AccountStanding> standings_in(const std::filesystem::path& home,
+                                          const std::string& hospital,
+                                          std::span<const NotesIdentity> keyed,
+                                          const std::string& registry);
 
 /// Adds keyed tags to those of the account. Errors: those of read_tags and write_tags.
 Status remember_notes(const std::filesystem::path& home, const std::string& hospital,

@@ -69,6 +69,10 @@ std::vector<std::string> marked_accounts(const AccountPlace& place) {
   return digests;
 }
 
+NotesIdentity marks_of(const AccountPlace& place) {
+  return {.tags = {}, .fingerprints = {}, .accounts = marked_accounts(place)};
+}
+
 NotesIdentity keyed_identity(const AccountPlace& place, const HomeKey& key) {
   const NotesIdentity& given = place.identity;
   return {given.tags.keyed(key.for_note_tags()), given.fingerprints, {}, marked_accounts(place)};
@@ -186,7 +190,7 @@ Status HospitalAccount::enrol(bool is_marked) {
 }
 
 Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
-  const NotesIdentity marks{.tags = {}, .fingerprints = {}, .accounts = marked_accounts(place)};
+  const NotesIdentity marks = marks_of(place);
   if (!is_there(place.home / "registry.sqlite"))
     return standing_in(place.home, place.hospital, marks);
   HIPPOCRYPT_TRY(const auto file, RegistryFile::open(place.home));
@@ -197,6 +201,18 @@ Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
   if (standing.is_new)
     standing.with_same_ids = accounts_with_same_ids(place, file.key, standing.others);
   return standing;
+}
+
+Result<std::vector<AccountStanding>> HospitalAccount::standings_of_notes(
+    const std::filesystem::path& home, std::span<const AccountPlace> places) {
+  std::vector<NotesIdentity> keyed;
+  if (!is_there(home / "registry.sqlite")) {
+    for (const AccountPlace& place : places) keyed.push_back(marks_of(place));
+    return standings_in(home, {}, keyed, {});
+  }
+  HIPPOCRYPT_TRY(const auto file, RegistryFile::open(home));
+  for (const AccountPlace& place : places) keyed.push_back(keyed_identity(place, file.key));
+  return standings_in(home, {}, keyed, file.id);
 }
 
 bool HospitalAccount::would_move_split(const AccountPlace& place, const SplitTags& split) {

@@ -56,6 +56,10 @@ class HospitalAccount {
   /// Returns how the account stands among the others, for a look ahead. Makes nothing. Errors:
   /// those of RegistryFile::open.
   static Result<AccountStanding> standing(const AccountPlace& place);
+  /// Returns for the notes of each place how they stand among all accounts of `home`, whatever the
+  /// places call their hospitals. It leaves with_same_ids empty. Errors: the same.
+  static Result<std::vector<AccountStanding>> standings_of_notes(
+      const std::filesystem::path& home, std::span<const AccountPlace> places);
   /// Returns what moves_split() will, for a look ahead. Makes nothing.
   static bool would_move_split(const AccountPlace& place, const SplitTags& split);
   /// Whether anything is known of an account: in the home, or beside the notes.

@@ -26,4 +26,7 @@ Result<MaskingReport> mask_identifiers(std::span<Note> notes,
                                        std::span<const std::vector<std::uint32_t>> units,
                                        bool are_apart);
 
+/// Returns whether a text of the note is in a language whose names the rules would miss.
+bool is_in_other_language(const Note& note);
+
 }  // namespace hippocrypt::notes

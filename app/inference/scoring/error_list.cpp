@@ -103,10 +103,6 @@ const task::Evidence* evidence_of_mistake(const task::ScoredModel& model, std::s
   return nullptr;
 }
 
-std::filesystem::path run_of_first_model(const PipelineModels& models) {
-  return models.first ? run_of_adapter(models.first->source().adapter) : std::filesystem::path{};
-}
-
 /// Scored notes may have the name of their file and a line break before their patient's ID.
 std::string_view id_without_file(std::string_view id) { return id.substr(id.rfind('\n') + 1); }
 
@@ -115,7 +111,7 @@ Result<std::vector<bool>> withdrawn_documents(const PipelineModels& models,
                                               const task::ScoredModel& model,
                                               std::span<const notes::Note> notes,
                                               std::span<const task::NoteKey> keys) {
-  HIPPOCRYPT_TRY(const auto withdrawn, withdrawn_for_run(run_of_first_model(models)));
+  HIPPOCRYPT_TRY(const auto withdrawn, withdrawn_for_run(run_of_models(models)));
   std::set<std::string_view> patients;
   for (std::size_t i = 0; i < notes.size() && !withdrawn.empty(); ++i) {
     if (withdrawn.has_id(id_without_file(notes[i].patient_id)) ||
@@ -135,7 +131,7 @@ Result<ModelExamples> examples_of(const PipelineModels& models, const task::Scor
                                   std::span<const task::NoteKey> keys) {
   constexpr std::size_t most_marked_notes = 5;
   ModelExamples examples{.notes = model.documents.size(),
-                         .withdrawals = KnownWithdrawals{run_of_first_model(models)}};
+                         .withdrawals = KnownWithdrawals{run_of_models(models)}};
   HIPPOCRYPT_TRY(const auto withdrawn, withdrawn_documents(models, model, notes, keys));
   examples.withdrawn = static_cast<std::size_t>(std::ranges::count(withdrawn, true));
   for (std::size_t i = 0; i < model.documents.size(); ++i) {

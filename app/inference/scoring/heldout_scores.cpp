@@ -16,10 +16,6 @@
 namespace hippocrypt::app {
 namespace {
 
-std::filesystem::path run_of_models(const PipelineModels& models) {
-  return run_of_adapter(models.first->source().adapter);
-}
-
 Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
   const task::TaskConfig& task = pipeline.task();
   HIPPOCRYPT_TRY(const std::string version, pipeline.models().version());

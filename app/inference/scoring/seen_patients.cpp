@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "app/inference/pipeline/pipeline_models.hpp"
 #include "app/inference/scoring/scored_notes.hpp"
 #include "app/inference/scoring/starting_model.hpp"
 #include "app/records/runs/invocation.hpp"
@@ -62,6 +63,10 @@ std::filesystem::path run_of_adapter(const std::filesystem::path& adapter) {
                  std::filesystem::equivalent(run / "adapter", adapter, failure)
              ? run
              : std::filesystem::path{};
+}
+
+std::filesystem::path run_of_models(const PipelineModels& models) {
+  return models.first ? run_of_adapter(models.first->source().adapter) : std::filesystem::path{};
 }
 
 SeenPatients find_seen_patients(const ModelOptions& model, const task::ScoredNotes& scored,

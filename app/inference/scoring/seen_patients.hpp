@@ -7,8 +7,12 @@
 
 namespace hippocrypt::app {
 
+struct PipelineModels;
+
 /// Returns the folder of the run that has made an adapter; empty for a copy.
 std::filesystem::path run_of_adapter(const std::filesystem::path& adapter);
+/// Returns that of the first model's adapter; empty also without such a model.
+std::filesystem::path run_of_models(const PipelineModels& models);
 
 /// Each set holds IDs as ScoredNotes::notes has them.
 struct SeenPatients {

@@ -46,8 +46,8 @@ Result<federation::WithdrawnPatients> withdrawn_for_run(const std::filesystem::p
   const auto home = has_run ? home_of_accounts(accounts, run_folder) : federation::ledger_home({});
   if (!home) return federation::WithdrawnPatients{};  // Nobody can withdraw without a home.
   if (has_run) HIPPOCRYPT_TRY_VOID(federation::check_kept_withdrawals(*home, {&run_folder, 1}));
-  if (accounts.size() != 1) return federation::WithdrawnPatients::of_home(*home);
-  return federation::WithdrawnPatients::of_account(*home, accounts.front().hospital);
+  const std::string account = accounts.size() == 1 ? accounts.front().hospital : "";
+  return federation::WithdrawnPatients::read(*home, account);
 }
 
 }  // namespace hippocrypt::app

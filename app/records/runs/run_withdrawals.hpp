@@ -12,7 +12,7 @@ namespace hippocrypt::app {
 Result<std::filesystem::path> home_of_run(const std::filesystem::path& run_folder);
 
 /// Returns those of the run's account, or else all of its ledger home. Errors: those of
-/// WithdrawnPatients::of_account and check_kept_withdrawals.
+/// WithdrawnPatients::read and check_kept_withdrawals.
 Result<federation::WithdrawnPatients> withdrawn_for_run(const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::app

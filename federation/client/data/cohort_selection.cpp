@@ -44,6 +44,11 @@ privacy::IdRule id_rule_of(const notes::NoteFileReport& report, const notes::Rea
   return rule;
 }
 
+/// Returns an empty text for a run without an account.
+std::string account_name(const FederationConfig& config, const HospitalConfig& hospital) {
+  return config.privacy.ledger == LedgerPlace::dataset ? hospital.name : "";
+}
+
 /// Decides for each note of a file whether it stays, and in which cohort.
 class CohortSelector {
  public:
@@ -109,18 +114,14 @@ class CohortSelector {
   }
 
   Status check_withdrawals_apply(const Reading& reading) {
-    const char* cause = "is read without patient IDs";
-    if (file_.report.has_patients) {
-      HIPPOCRYPT_TRY(
-          const bool has_other_ids,
-          may_hide_withdrawals(home_, has_account() ? hospital_.name : "", withdrawn_, reading));
-      if (!has_other_ids) return {};
-      cause = "has other patient IDs than earlier exports";
-    }
+    HIPPOCRYPT_TRY(const std::string doubt,
+                   doubt_about_withdrawals(home_, account_name(config_, hospital_), withdrawn_,
+                                           reading, file_.report.has_patients));
+    if (doubt.empty()) return {};
     selected_.check.changed_ids = fmt::format(
-        "{} {}, so it may hold patients who have withdrawn; read it with the IDs that they had, or "
-        "remove their notes and confirm that with --allow-overlap",
-        hospital_.notes_name(), cause);
+        "{} {}; read it with the IDs that they had, or remove their notes and confirm that with "
+        "--allow-overlap",
+        hospital_.notes_name(), doubt);
     return {};
   }
 
@@ -269,8 +270,7 @@ privacy::RunPatients patients_of_file(const notes::NoteFile& file,
 
 Result<WithdrawnPatients> withdrawn_for(const FederationConfig& config, std::size_t hospital,
                                         const std::filesystem::path& home) {
-  if (config.privacy.ledger != LedgerPlace::dataset) return WithdrawnPatients::of_home(home);
-  return WithdrawnPatients::of_account(home, config.hospitals[hospital].name);
+  return WithdrawnPatients::read(home, account_name(config, config.hospitals[hospital]));
 }
 
 Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,

@@ -36,10 +36,8 @@ bool renames_withdrawn_patient(const privacy::TextIndex& earlier, const privacy:
   return has_withdrawn_text && 2 * renamed_texts >= texts;
 }
 
-}  // namespace
-
-Result<bool> may_hide_withdrawals(const std::filesystem::path& home, const std::string& account,
-                                  const WithdrawnPatients& withdrawn, const Reading& reading) {
+Result<bool> has_other_ids(const std::filesystem::path& home, const std::string& account,
+                           const WithdrawnPatients& withdrawn, const Reading& reading) {
   HIPPOCRYPT_TRY(const IdForms earlier_forms, earlier_id_forms(home, account));
   if (are_new_id_forms(reading.id_forms, earlier_forms)) return true;
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
@@ -49,6 +47,21 @@ Result<bool> may_hide_withdrawals(const std::filesystem::path& home, const std::
     if (renames_withdrawn_patient(earlier, present, withdrawn)) return true;
   }
   return false;
+}
+
+}  // namespace
+
+Result<std::string> doubt_about_withdrawals(const std::filesystem::path& home,
+                                            const std::string& account,
+                                            const WithdrawnPatients& withdrawn,
+                                            const Reading& reading, bool has_ids) {
+  std::string cause = "is read without patient IDs";
+  if (has_ids) {
+    HIPPOCRYPT_TRY(const bool have_changed, has_other_ids(home, account, withdrawn, reading));
+    if (!have_changed) return std::string{};
+    cause = "has other patient IDs than earlier exports";
+  }
+  return cause + ", so it may hold patients who have withdrawn";
 }
 
 }  // namespace hippocrypt::federation

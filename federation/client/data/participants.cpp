@@ -9,6 +9,7 @@
 #include "base/sha256.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/training/capped_noise.hpp"
+#include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "task/config/task_type.hpp"
@@ -60,12 +61,6 @@ std::string cap_advice(const FederationConfig& config, const HospitalConfig& hos
 
 const char* noun(PrivacyUnit unit) { return unit == PrivacyUnit::patient ? "patients" : "notes"; }
 
-/// Settings become public, so a run that charges an account gets no advice to fit one to the
-/// hospital's patients or notes.
-bool may_fit_settings(const FederationConfig& config) {
-  return config.privacy.ledger != LedgerPlace::dataset;
-}
-
 void add_lot_warnings(std::vector<Notice>& warnings, const FederationConfig& config,
                       std::size_t units) {
   const PrivacyConfig& privacy = config.privacy;
@@ -79,8 +74,8 @@ void add_lot_warnings(std::vector<Notice>& warnings, const FederationConfig& con
                     units, people, privacy.sampling_rate, mean, people,
                     is_private(privacy) ? "most steps add only noise"
                                         : "many of this hospital's batches are empty",
-                    may_fit_settings(config) ? "; raise the rate" : "")));
-  } else if (may_fit_settings(config) &&
+                    may_advise(config) ? "; raise the rate" : "")));
+  } else if (may_advise(config) &&
              (privacy.expected_lot > 3 * mean || mean > 3 * privacy.expected_lot)) {
     warnings.push_back(Notice::warning(
         "batch_size",
@@ -235,9 +230,8 @@ std::vector<Notice> training_warnings(const FederationConfig& config, const Data
   if (units > 0) add_lot_warnings(warnings, config, units);
   const double lost = static_cast<double>(report.lost_tokens) /
                       static_cast<double>(std::max<std::size_t>(report.tokens, 1));
-  const std::string longest = may_fit_settings(config)
-                                  ? fmt::format(" (the longest note has {})", report.longest_note)
-                                  : "";
+  const std::string longest =
+      may_advise(config) ? fmt::format(" (the longest note has {})", report.longest_note) : "";
   if (lost >= 0.25) {
     const bool by_model = max_context <= config.training.max_note_tokens;
     warnings.push_back(Notice::warning(

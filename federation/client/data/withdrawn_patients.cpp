@@ -39,6 +39,25 @@ std::filesystem::path kept_withdrawals_file(const std::filesystem::path& run_fol
   return run_folder / "withdrawals.tags";
 }
 
+Result<WithdrawnPatients> withdrawn_of_account(const std::filesystem::path& home,
+                                               const std::string& hospital) {
+  if (!privacy::may_have_withdrawals(home)) {
+    // The account's ledger has its withdrawals even if the home has lost other files.
+    const auto own = privacy::withdrawn_from_account(home, hospital);
+    if (!own || own->empty()) return WithdrawnPatients{};
+  }
+  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
+  HIPPOCRYPT_TRY(const auto members, privacy::CohortMembers::read(home, hospital, registry.key));
+  return with_patterns(home, registry.key, members.withdrawn(), {hospital});
+}
+
+Result<WithdrawnPatients> withdrawn_of_home(const std::filesystem::path& home) {
+  if (!privacy::may_have_withdrawals(home)) return WithdrawnPatients{};
+  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
+  HIPPOCRYPT_TRY(auto ids, privacy::withdrawn_anywhere(home));
+  return with_patterns(home, registry.key, std::move(ids), privacy::names_with_readings(home));
+}
+
 std::uint64_t tag_of_home(const privacy::RegistryFile& registry) {
   return privacy::tag_of(sha256(as_bytes(registry.id)));
 }
@@ -65,23 +84,9 @@ WithdrawnPatients::WithdrawnPatients(const privacy::HomeKey& key, privacy::Keyed
   state_ = std::move(state);
 }
 
-Result<WithdrawnPatients> WithdrawnPatients::of_account(const std::filesystem::path& home,
-                                                        const std::string& hospital) {
-  if (!privacy::may_have_withdrawals(home)) {
-    // The account's ledger has its withdrawals even if the home has lost other files.
-    const auto own = privacy::withdrawn_from_account(home, hospital);
-    if (!own || own->empty()) return WithdrawnPatients{};
-  }
-  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
-  HIPPOCRYPT_TRY(const auto members, privacy::CohortMembers::read(home, hospital, registry.key));
-  return with_patterns(home, registry.key, members.withdrawn(), {hospital});
-}
-
-Result<WithdrawnPatients> WithdrawnPatients::of_home(const std::filesystem::path& home) {
-  if (!privacy::may_have_withdrawals(home)) return WithdrawnPatients{};
-  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
-  HIPPOCRYPT_TRY(auto ids, privacy::withdrawn_anywhere(home));
-  return with_patterns(home, registry.key, std::move(ids), privacy::names_with_readings(home));
+Result<WithdrawnPatients> WithdrawnPatients::read(const std::filesystem::path& home,
+                                                  const std::string& account) {
+  return account.empty() ? withdrawn_of_home(home) : withdrawn_of_account(home, account);
 }
 
 bool WithdrawnPatients::has_id(std::string_view id) const {

@@ -24,12 +24,10 @@ class WithdrawnPatients {
   WithdrawnPatients(const privacy::HomeKey& key, privacy::KeyedTags ids,
                     const std::vector<std::string>& id_patterns);
 
-  /// Returns those who count for the account of this name, which need not have begun. Errors: those
-  /// of the ledger home's files.
-  static Result<WithdrawnPatients> of_account(const std::filesystem::path& home,
-                                              const std::string& hospital);
-  /// Returns those of all accounts and of none, for whatever has no account. Errors: the same.
-  static Result<WithdrawnPatients> of_home(const std::filesystem::path& home);
+  /// Returns those who count for the account of this name, which need not have begun. Without a
+  /// name, it returns those of all accounts and of none. Errors: those of the ledger home's files.
+  static Result<WithdrawnPatients> read(const std::filesystem::path& home,
+                                        const std::string& account = {});
 
   bool empty() const { return state_ == nullptr; }
   bool has_id(std::string_view id) const;

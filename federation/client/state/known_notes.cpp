@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/data/other_readings.hpp"
 #include "federation/client/state/own_account.hpp"
+#include "federation/common/hospital_files.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/tag_keys.hpp"
@@ -31,22 +33,40 @@ Error known_notes_error(const FederationConfig& config, const std::string& notes
   return {Errc::mismatch, fmt::format("the notes in {} {}, {}", notes, evidence, consequence)};
 }
 
-/// Returns the accounts whose tags or fingerprints show these notes, however they were read.
-Result<std::vector<std::string>> accounts_with_tags(const FederationConfig& config,
-                                                    const HospitalNotes& read) {
-  HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
-  place.hospital.clear();  // Every account counts as another one, whatever its name.
+using ReadNotes = std::span<const HospitalNotes* const>;
+
+/// Returns the hospital's notes as this run and as others may have read them.
+std::vector<privacy::NotesIdentity> all_readings(const FederationConfig& config,
+                                                 const HospitalNotes& read) {
   std::vector<privacy::NotesIdentity> readings{read.participants.identity};
-  if (!privacy::all_accounts(place.home).empty()) {
-    if (!config.privacy.is_public) readings.front().tags = tags_of_all(read.file.notes);
-    readings.append_range(other_readings(config, read));
+  if (!config.privacy.is_public) readings.front().tags = tags_of_all(read.file.notes);
+  readings.append_range(other_readings(config, read));
+  return readings;
+}
+
+/// Searches the accounts' tags and fingerprints.
+Status check_tags(const FederationConfig& config, ReadNotes all,
+                  const std::filesystem::path& home) {
+  const bool has_accounts = !privacy::all_accounts(home).empty();
+  std::vector<privacy::AccountPlace> places;
+  std::vector<std::string> files;  // of the places
+  for (const HospitalNotes* read : all) {
+    HIPPOCRYPT_TRY(const auto place, account_place(config, read->index));
+    auto readings =
+        has_accounts ? all_readings(config, *read) : std::vector{read->participants.identity};
+    for (privacy::NotesIdentity& identity : readings) {
+      places.emplace_back(place).identity = std::move(identity);
+      files.push_back(config.hospitals[read->index].notes_name());
+    }
   }
-  for (privacy::NotesIdentity& identity : readings) {
-    place.identity = std::move(identity);
-    HIPPOCRYPT_TRY(auto standing, privacy::HospitalAccount::standing(place));
-    if (!standing.overlapping.empty()) return std::move(standing.overlapping);
+  HIPPOCRYPT_TRY(const auto standings, privacy::HospitalAccount::standings_of_notes(home, places));
+  for (const auto& [file, standing] : std::views::zip(files, standings)) {
+    if (standing.overlapping.empty()) continue;
+    return known_notes_error(
+        config, file,
+        "overlap those of the privacy account " + privacy::listed_accounts(standing.overlapping));
   }
-  return std::vector<std::string>{};
+  return {};
 }
 
 /// Returns whether the index has one of the texts under the same ID, or three under any IDs.
@@ -69,7 +89,7 @@ bool has_some_notes(const privacy::TextIndex& index, const privacy::TagKeys& key
 
 /// Searches all that runs on real notes have read. That finds a few notes among many others, notes
 /// of other cohorts, and held-out notes of which an earlier release kept no tags.
-Status check_readings(const FederationConfig& config, const HospitalNotes& read,
+Status check_readings(const FederationConfig& config, ReadNotes all,
                       const std::filesystem::path& home) {
   const std::set<std::string> accounts = privacy::all_accounts(home);
   std::vector<std::string> names = privacy::names_with_readings(home);
@@ -78,14 +98,16 @@ Status check_readings(const FederationConfig& config, const HospitalNotes& read,
   if (names.empty()) return {};
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
   const privacy::TagKeys keys{registry.key};
-  const std::vector<NoteDigest> digests = digest_notes(read.file.notes);
+  std::vector<std::vector<NoteDigest>> digests;
+  for (const HospitalNotes* read : all) digests.push_back(digest_notes(read->file.notes));
   for (const std::string& name : names) {
     HIPPOCRYPT_TRY(const auto index, privacy::TextIndex::read(home, name));
-    if (!has_some_notes(index, keys, digests)) continue;
-    return known_notes_error(
-        config, config.hospitals[read.index].notes_name(),
-        fmt::format("overlap those of {} '{}'",
-                    accounts.contains(name) ? "the privacy account" : "an internal run of", name));
+    const char* holder = accounts.contains(name) ? "the privacy account" : "an internal run of";
+    for (const auto& [read, own] : std::views::zip(all, digests)) {
+      if (!has_some_notes(index, keys, own)) continue;
+      return known_notes_error(config, config.hospitals[read->index].notes_name(),
+                               fmt::format("overlap those of {} '{}'", holder, name));
+    }
   }
   return {};
 }
@@ -94,11 +116,7 @@ Status check_readings(const FederationConfig& config, const HospitalNotes& read,
 
 Status check_has_no_mark(const FederationConfig& config, std::size_t hospital) {
   if (!takes_notes_as_unprotected(config)) return {};
-  const HospitalConfig& own = config.hospitals[hospital];
-  std::vector<std::filesystem::path> files = own.deal.pool;
-  files.push_back(own.notes);
-  for (const auto option : notes::split_file_options) files.emplace_back(own.note_fields.*option);
-  for (const std::filesystem::path& file : files) {
+  for (const std::filesystem::path& file : note_files_of(config.hospitals[hospital])) {
     const auto marker = privacy::NotesMarker::read(file);
     if (!marker)
       return known_notes_error(config, file.string(), "carry the mark of a privacy account");
@@ -111,21 +129,24 @@ Status check_has_no_mark(const FederationConfig& config, std::size_t hospital) {
   return {};
 }
 
-Status check_has_no_account(const FederationConfig& config, const HospitalNotes& read) {
+Status check_has_no_account(RunNotes& run_notes, std::span<const std::size_t> hospitals) {
+  const FederationConfig& config = run_notes.config();
   if (!takes_notes_as_unprotected(config)) return {};
-  HIPPOCRYPT_TRY_VOID(check_has_no_mark(config, read.index));
-  const HospitalConfig& own = config.hospitals[read.index];
   const auto home = ledger_home(config.privacy.ledger_home);
-  const bool has_ledger_beside = config.privacy.is_public && home &&
-                                 privacy::HospitalAccount::is_known({*home, {}, own.notes});
-  if (has_ledger_beside || (!home && !read.participants.identity.accounts.empty()))
-    return known_notes_error(config, own.notes_name(), "carry the mark of a privacy account");
+  std::vector<const HospitalNotes*> all;
+  for (const std::size_t index : hospitals) {
+    HIPPOCRYPT_TRY(const HospitalNotes* read, run_notes.of(index));
+    HIPPOCRYPT_TRY_VOID(check_has_no_mark(config, index));
+    const HospitalConfig& own = config.hospitals[index];
+    const bool has_ledger_beside = config.privacy.is_public && home &&
+                                   privacy::HospitalAccount::is_known({*home, {}, own.notes});
+    if (has_ledger_beside || (!home && !read->participants.identity.accounts.empty()))
+      return known_notes_error(config, own.notes_name(), "carry the mark of a privacy account");
+    all.push_back(read);
+  }
   if (!home) return {};
-  HIPPOCRYPT_TRY(const auto accounts, accounts_with_tags(config, read));
-  if (accounts.empty()) return check_readings(config, read, *home);
-  return known_notes_error(
-      config, own.notes_name(),
-      "overlap those of the privacy account " + privacy::listed_accounts(accounts));
+  HIPPOCRYPT_TRY_VOID(check_tags(config, all, *home));
+  return check_readings(config, all, *home);
 }
 
 Result<std::optional<privacy::NotesMarker>> account_of_notes(std::span<const notes::Note> notes) {

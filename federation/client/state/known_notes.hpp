@@ -12,8 +12,8 @@ namespace hippocrypt::federation {
 
 /// Refuses a run that charges no account and is not internal, if a privacy account knows its notes,
 /// whether trained on or held out: by a mark, or by their texts. A public run is also refused the
-/// notes of an internal run. Errors: mismatch, those of the ledger home's files.
-Status check_has_no_account(const FederationConfig& config, const HospitalNotes& read);
+/// notes of an internal run. Errors: mismatch, those of RunNotes::of and of the home's files.
+Status check_has_no_account(RunNotes& run_notes, std::span<const std::size_t> hospitals);
 
 /// Does the same by the marks beside the hospital's files alone, without reading the notes.
 Status check_has_no_mark(const FederationConfig& config, std::size_t hospital);

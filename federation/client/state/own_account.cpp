@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "federation/common/hospital_files.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
@@ -20,10 +21,8 @@ Result<privacy::AccountPlace> account_place(const FederationConfig& config, std:
   place.hospital = hospital.name;
   place.cohorts = config.charged_cohorts();
   if (!hospital.notes.empty()) place.notes = std::filesystem::absolute(hospital.notes);
-  for (const auto option : notes::split_file_options) {
-    const std::string& file = hospital.note_fields.*option;
-    if (!file.empty()) place.heldout_files.push_back(std::filesystem::absolute(file));
-  }
+  for (const std::filesystem::path& file : heldout_files_of(hospital))
+    place.heldout_files.push_back(std::filesystem::absolute(file));
   if (run_folder.empty()) return place;
   place.head = ledger_head_of(run_folder, hospital.name);
   place.other_heads =
