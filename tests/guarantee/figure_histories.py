@@ -59,8 +59,12 @@ class FigureHistory(ConsoleTest):
     def evaluate_privately(self) -> None:
         self.finish(*self.command("evaluation.epsilon=1", "evaluation.every=1"))
 
-    def train_on_all_patients(self) -> None:
-        self.finish(*self.command("training.heldout_share=0"))
+    def divide_the_patients_anew(self) -> None:
+        notes = self.folder / "anna.csv"
+        header, *lines = notes.read_text().splitlines()
+        rows = (f"{line},{'train' if number % 4 else 'test'}\n" for number, line in enumerate(lines))
+        notes.write_text(f"{header},split\n{''.join(rows)}")
+        self.finish(*self.command())
 
     def stop_a_run(self) -> None:
         process = self.start(*self.command("hospital.anna.link_ms=40", rounds=30))
@@ -161,7 +165,7 @@ class FigureHistory(ConsoleTest):
         self.environment["OMP_NUM_THREADS"] = "1"
         self.write_notes("anna.csv", patients=40)
         self.open_console("--runs", str(self.folder / "runs"), password=False)
-        events = [self.evaluate_privately, self.train_on_all_patients, self.stop_a_run, self.raise_the_limit,
+        events = [self.evaluate_privately, self.divide_the_patients_anew, self.stop_a_run, self.raise_the_limit,
                   self.lower_the_limit_and_its_delta]
         self.dice.shuffle(events)
         for event in (self.evaluate_privately, *events):

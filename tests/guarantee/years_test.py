@@ -64,9 +64,10 @@ class Limit(YearsTest):
                       self.finish("train", self.configure("loose", "1\ndelta = 1e-3")))
         first = self.cohorts()["first"]
         self.assertEqual(first["limit_delta"], 1e-3)
-        self.assertLess(first["at_limit_delta"]["epsilon"], first["epsilon"])
+        self.assertEqual((first["epsilon"], first["delta"]), (first["at_limit_delta"]["epsilon"], 1e-3))
         self.assertAlmostEqual(first["left"], 3 - first["at_limit_delta"]["epsilon"], delta=1e-3)
-        self.assertIn("its limit is now 3 at delta 0.001", " ".join(self.succeed("budget", "first").split()))
+        self.assertEqual([event["delta"] for event in first["history"]], [1e-5, 1e-3, 1e-3])
+        self.assertIn("of 3 spent at delta 1e-05", " ".join(self.succeed("budget", "first").split()))
         self.write_second_export()
         self.assertIn("to 6 at delta 1e-05 for the new cohort 2025",
                       self.finish("train", self.configure("second", "6\nbudget = 6\ncohorts = [2025]", "second.csv")))

@@ -28,8 +28,10 @@ std::string cohort_remark(const privacy::BudgetReport& report) {
 
 /// Tells the run's own figure from the account's, if later runs have charged it.
 std::string later_runs_remark(const std::string& run, const privacy::BudgetReport& report) {
-  const auto spent = [](const privacy::BudgetReportRow& event) {
-    return privacy::spent_text({event.epsilon, {}, event.limit.value_or(HUGE_VAL)});
+  const auto spent = [&report](const privacy::BudgetReportRow& event) {
+    const std::string text =
+        privacy::spent_text({event.epsilon, {}, event.limit.value_or(HUGE_VAL)});
+    return event.delta == report.delta ? text : fmt::format("{} at delta {:g}", text, event.delta);
   };
   if (report.today) return "later runs have left this account with " + spent(*report.today);
   const privacy::BudgetReportRow* own = report.after_run(run);
