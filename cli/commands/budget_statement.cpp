@@ -126,6 +126,7 @@ struct OwnCharges {
 
 OwnCharges own_charges(const federation::RunRecord& record, const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
+  if (report.after_run(record.run) == nullptr) return {};
   const auto run = &privacy::BudgetReportRow::run;
   return {std::ranges::contains(report.rows, record.run, run),
           std::ranges::contains(report.evaluation.rows, record.run, run)};

@@ -21,6 +21,27 @@ void expect_self_contained(const std::string& page) {
   }
 }
 
+TEST(ReportTest, ListsEachEventWithTheBudgetOfItsTime) {
+  ReportData data = sample_report(1, 2);
+  const auto add = [&data](privacy::AccountEvent kind, const char* run, double epsilon,
+                           double limit) {
+    privacy::BudgetReportRow& event = data.privacy.front().history.emplace_back();
+    event.kind = kind;
+    event.run = run;
+    event.epsilon = epsilon;
+    event.limit = limit;
+    if (!event.is_charge()) event.reason = "its reason";
+  };
+  add(privacy::AccountEvent::round, "earlier", 2.1, 6);
+  add(privacy::AccountEvent::round, "earlier", 3.83, 6);
+  add(privacy::AccountEvent::overlap, "demo", 4.09, 12);
+  add(privacy::AccountEvent::evaluation, "demo", 8.3, 12);
+  const std::string page = html_report(data);
+  EXPECT_TRUE(contains_all(page, {"3.8300</td><td class=\"number\">6<", "its reason", ">evaluation",
+                                  "8.3000</td><td class=\"number\">12<"}));
+  EXPECT_FALSE(contains(page, "2.1000"));
+}
+
 TEST(ReportTest, ShowsTheRunsFigures) {
   const std::string page = html_report(sample_report(3, 6));
   expect_well_formed(page);

@@ -39,10 +39,11 @@ std::string time_text(const std::string& time) {
 std::string spending_answer(const ReportData& data) {
   std::vector<privacy::Spending> accounts;
   accounts.reserve(data.privacy.size());
-  for (const PrivacyRow& row : data.privacy)
-    accounts.push_back({row.epsilon, row.collusion, row.budget, row.hospital});
+  for (const PrivacyRow& row : data.privacy) {
+    if (row.is_charged) accounts.push_back({row.epsilon, row.collusion, row.budget, row.hospital});
+  }
   if (!data.reported)
-    return accounts.empty() ? "Nothing is on record."
+    return accounts.empty() ? "This run has charged nothing."
                             : "Ledgers: " + worst_spending(accounts) + '.';
   for (const auto& reported : data.reported->latest()) {
     const auto& said = reported.statement;

@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "app/records/page/svg_text.hpp"
 #include "app/records/report/chart.hpp"
 #include "app/records/report/html_parts.hpp"
 #include "app/records/report/layout.hpp"
+#include "app/records/result/paid_rounds.hpp"
 #include "app/records/result/passage_formats.hpp"
 #include "app/records/runs/run_budgets.hpp"
 #include "federation/common/collusion_fields.hpp"
@@ -39,6 +41,46 @@ std::string account_table(const ReportData& data) {
                           {"more rounds that fit", "number"},
                           {"total delta", "number"}},
                          rows);
+}
+
+using TableRows = std::vector<std::vector<std::string>>;
+
+/// Lists every event of this run. Of an earlier run, it lists only the last one and those that
+/// charge nothing, since its own report has the rest.
+TableRows history_rows(const PrivacyRow& account, const std::string& run) {
+  const std::vector<privacy::BudgetReportRow>& events = account.history;
+  TableRows rows;
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const privacy::BudgetReportRow& event = events[i];
+    const bool ends_run = i + 1 == events.size() || events[i + 1].run != event.run;
+    if (event.run != run && event.is_charge() && !ends_run) continue;
+    privacy::Spending spent{event.epsilon};
+    if (account.collusion) spent.collusion = privacy::Collusion{event.collusion_epsilon};
+    rows.push_back({event.run, event.label(), spent_cell(spent),
+                    event.limit ? budget_text(*event.limit) : "none on record", event.reason});
+  }
+  return rows;
+}
+
+/// Returns a folded table for each history. Hospitals with the same one share it.
+std::string history_tables(const ReportData& data) {
+  constexpr std::size_t most_tables = 12;
+  std::map<TableRows, std::vector<std::string>> hospitals_of;
+  for (const PrivacyRow& account : data.privacy) {
+    if (!account.history.empty())
+      hospitals_of[history_rows(account, data.record.run)].push_back(account.hospital);
+  }
+  if (hospitals_of.size() > most_tables)
+    return html_paragraph("hippocrypt budget RUN --verbose lists every round of each hospital.");
+  const std::vector<HtmlColumn> columns{{"run", "name"},
+                                        {"round", "text"},
+                                        {"epsilon spent after it", "number"},
+                                        {"budget then", "number"},
+                                        {"reason", "text"}};
+  std::string tables;
+  for (const auto& [rows, names] : hospitals_of)
+    tables += html_details("Every round of " + hospital_list(names), html_table(columns, rows));
+  return tables;
 }
 
 void add_epsilon_series(LineChart& chart, const std::string& hospital,
@@ -93,16 +135,10 @@ std::string reported_section(const ReportedView& view) {
 }  // namespace
 
 std::string epsilon_chart(const ReportData& data) {
-  LineChart chart{"Epsilon spent against rounds, for each hospital",
-                  "rounds on record for the hospital's patients",
-                  "epsilon spent",
-                  {}};
-  chart.from_zero = true;
-  for (const EpsilonCurve& curve : data.epsilon.curves)
-    add_epsilon_series(chart, curve.hospital, curve.epsilon);
-  for (const double budget : budgets_of(data.epsilon)) {
-    chart.levels.push_back({budget, fmt::format("budget {:g}", budget)});
-  }
+  LineChart chart = epsilon_chart(data.epsilon);
+  chart.title = "Epsilon spent against rounds, for each hospital";
+  chart.x_label = "rounds on record for the hospital's patients";
+  std::erase_if(chart.series, [](const ChartSeries& series) { return series.points.size() < 2; });
   return line_chart(chart);
 }
 
@@ -128,9 +164,12 @@ std::string privacy_section(const ReportData& data) {
   } else {
     body +=
         account_table(data) +
-        html_paragraph(fmt::format("All runs on a hospital's ledger count, {}. The total delta "
-                                   "adds the probability that a batch exceeds a step's capacity.",
-                                   privacy::claim_terms(delta_text(data.record.delta), data.unit)));
+        html_paragraph(fmt::format(
+            "Each account is shown as it was at this run's last charge, with the budget of that "
+            "time. Earlier runs count too, {}. The total delta adds the probability that a batch "
+            "exceeds a step's capacity.",
+            privacy::claim_terms(delta_text(data.record.delta), data.unit))) +
+        history_tables(data);
   }
   for (const auto& row : data.privacy) {
     for (const auto& remark : row.remarks)

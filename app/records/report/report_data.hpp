@@ -20,11 +20,12 @@
 #include "federation/common/run_record.hpp"
 #include "federation/report/run_history.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/ledger/budget_history.hpp"
 #include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 
-/// A hospital's account as its ledger has it.
+/// A hospital's account at the run's last charge, or today if the run has charged it nothing.
 struct PrivacyRow {
   std::string hospital;
   double epsilon = 0, budget = 0;
@@ -32,6 +33,8 @@ struct PrivacyRow {
   double delta_total = 0;
   std::vector<std::string> remarks;
   std::optional<privacy::Collusion> collusion = {};
+  bool is_charged = true;  ///< by this run
+  std::vector<privacy::BudgetReportRow> history = {};
 };
 
 /// Of alone.json.

@@ -15,12 +15,17 @@
 namespace hippocrypt::app {
 namespace {
 
-PrivacyRow privacy_row_of(const HospitalBudget& budget) {
+PrivacyRow privacy_row_of(const HospitalBudget& budget, const std::string& run) {
   const auto& report = budget.report;
   auto remarks = privacy::remarks(report.spent, report.steps, report.delta);
   for (auto& caveat : report.caveats()) remarks.push_back(std::move(caveat));
-  return {budget.subject(),   report.spent.epsilon, report.budget,   report.rounds_that_fit,
-          report.delta_total, std::move(remarks),   report.collusion};
+  const bool is_charged = report.after_run(run) != nullptr;
+  if (!is_charged) remarks = {"this run has charged nothing, so the figures are today's"};
+  if (report.today) remarks.emplace_back("later runs have charged it too, and are not shown");
+  PrivacyRow row{budget.subject(),   report.spent.epsilon, report.budget,    report.rounds_that_fit,
+                 report.delta_total, std::move(remarks),   report.collusion, is_charged};
+  if (is_charged) row.history = report.history;
+  return row;
 }
 
 /// What the ledgers say; of an aggregator's run, what hospitals have reported.
@@ -29,13 +34,16 @@ Status gather_budgets(const std::filesystem::path& folder, ReportData& data) {
     HIPPOCRYPT_TRY(data.reported, read_reported(folder));
     return {};
   }
-  HIPPOCRYPT_TRY(const auto budgets, read_budgets(folder, data.record));
-  data.epsilon = budget_plot(data.record, budgets);
+  HIPPOCRYPT_TRY(auto budgets, read_budgets(folder, data.record));
   data.has_shared_noise = worst_collusion(budgets).has_value();
   for (const auto& budget : budgets) {
-    data.privacy.push_back(privacy_row_of(budget));
+    data.privacy.push_back(privacy_row_of(budget, data.record.run));
     if (!budget.report.rows.empty()) data.unit = to_string(budget.report.unit);
   }
+  std::erase_if(budgets, [&data](const HospitalBudget& one) {
+    return one.report.after_run(data.record.run) == nullptr;
+  });
+  data.epsilon = budget_plot(data.record, budgets);
   return {};
 }
 
