@@ -64,6 +64,7 @@ Result<Json> invitation_summary(const std::filesystem::path& file) {
               {"aggregator", invitation.aggregator},
               {"model", settings["model"]["path"].value_or("")},
               {"next_run", settings["run"]["name"].value_or("")},
+              {"start", invitation.start},
               {"shares_noise", asks_for_shared_noise(settings)},
               {"hospitals", listed_hospitals(settings)}};
 }

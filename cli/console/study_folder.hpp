@@ -11,7 +11,7 @@ inline constexpr const char* aggregator_runs_folder = "aggregator/runs";
 inline BackgroundProcess background_aggregator() { return BackgroundProcess{"aggregator.log"}; }
 inline BackgroundProcess background_hospital() { return BackgroundProcess{"join.log"}; }
 
-/// Returns {study, fingerprint, aggregator, model, next_run, hospitals[]}. Errors: those of
+/// Returns {study, fingerprint, aggregator, model, next_run, start, hospitals[]}. Errors: those of
 /// read_study_file_as.
 Result<Json> invitation_summary(const std::filesystem::path& file);
 

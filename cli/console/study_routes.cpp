@@ -70,6 +70,10 @@ Result<Json> update_step(const StudyStep& step) {
   std::vector<std::string> arguments{"study", "update"};
   add_flag(arguments, "--run", step.text("run"));
   add_flag(arguments, "--authority", step.text("authority"));
+  // The flag also takes a folder, but a request may name only a run.
+  const std::string start = step.text("from_adapter");
+  if (!start.empty() && start != "none") HIPPOCRYPT_TRY_VOID(step.workplace.folder_of(start));
+  add_flag(arguments, "--from-adapter", start);
   return write_study_invitation(step, std::move(arguments));
 }
 

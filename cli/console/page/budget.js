@@ -80,7 +80,8 @@ async function modelStatement(run) {
   return [element("h2", {}, "The model's statement"), element("pre", { class: "plain-statement" }, statement)];
 }
 
-async function runView(run, { chart, by_settings: planned, hospitals = planned.hospitals, reported }) {
+async function runView(run, { chart, by_settings: planned, hospitals = planned.hospitals, reported, privacy }) {
+  if (planned && hospitals.every(({ history }) => history.length === 0)) return paragraph(privacy.headline);
   const accounts = hospitals.map((one) => ({ ...one, subject: subjectOf(one.name, one.cohort, one.other_cohorts.length > 0) }));
   const attributes = { class: "hospitals", "aria-label": "Budgets" };
   const figures = planned ? [table(settingsColumns, accounts.map(settingsRow), attributes), hint(planned.remark), reportsView(reported)]

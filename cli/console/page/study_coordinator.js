@@ -82,14 +82,16 @@ function laterRunForm(role, send) {
   const [run, rounds] = [boxFor("next-run", "--run run.name"), boxFor("next-rounds", "--rounds")];
   const [epsilon, budget] = [boxFor("next-epsilon", "--epsilon"), boxFor("next-budget", "--budget")];
   const hospitals = boxFor("next-hospitals", "--hospital", { value: role.hospitals.join(", ") });
+  const start = textBox("from-adapter");
   const update = async () => {
     checkSettings(form);
-    const said = await send("update", { run: run.value.trim(), budget: decimalIn(budget), hospitals: listIn(hospitals.value),
+    const said = await send("update", { run: run.value.trim(), from_adapter: start.value.trim(), budget: decimalIn(budget), hospitals: listIn(hospitals.value),
       settings: assignments({ ...settings, "privacy.epsilon": decimalIn(epsilon), "run.rounds": rounds.value.trim() }) });
     fill(outcome, adviceView(said), paragraph("The settings are saved. The aggregator offers them from its next start, and a new hospital needs the new invitation."));
   };
   const form = fold("Change the settings for a later run", hint("An empty box keeps its setting. Do not choose settings by looking at earlier results."),
-    fields(field("Name of the next run", run), field("Epsilon of this run", epsilon), field("Limit for all runs", budget), field("Rounds", rounds), field("Hospitals", hospitals)),
+    fields(field("Name of the next run", run), field("Epsilon of this run", epsilon), field("Limit for all runs", budget), field("Rounds", rounds), field("Hospitals", hospitals),
+      field("Run to start from", start, "If empty, it is the newest run that has trained. Type none to start afresh.")),
     settingsForm(settings, () => {}), row(action("Save the settings", update, outcome)), outcome);
   return form;
 }
@@ -118,11 +120,11 @@ function aggregatorButtons(role, send, failures) {
     return [hint("The run has finished."), row(action("Serve its adapter again", () => send("aggregate", { resume: role.run }), failures))];
   }
   const missing = role.hospitals.filter((name) => !role.answered.includes(name));
-  const continues = checkbox();
+  const continues = checkbox({ checked: Boolean(role.start) && !role.has_begun });
   return [missing.length > 0 && hint(`The run still needs a request from ${missing.join(", ")}.`),
-    role.run_status === "finished" && choice(continues, `Start from the adapter of ${role.run}`),
+    continues.checked && choice(continues, `Start from the adapter of ${role.start}`),
     row(action(`${role.has_begun ? "Resume" : "Start"} the run ${role.next_run}`,
-      () => send("aggregate", { start: continues.checked ? role.run : "" }), failures, { class: "main" })), preflightView("aggregate")];
+      () => send("aggregate", { start: continues.checked ? role.start : "" }), failures, { class: "main" })), preflightView("aggregate")];
 }
 
 /** Returns the view, and a function that brings it up to date without touching its forms. */
