@@ -1,5 +1,7 @@
 // The runs of the workplace, and what can be asked about each.
 
+#include <fmt/format.h>
+
 #include <thread>
 
 #include "app/common/stop_request.hpp"
@@ -62,7 +64,7 @@ Result<Json> list(const net::HttpCall& call, const Workplace& workplace, RunInpu
 }
 
 /// Returns the runs with their settings, and their training losses in one chart.
-Result<Json> compare_runs(const Json& body, Workplace& workplace) {
+Result<Json> compare_runs(const Json& body, Workplace& workplace, RunInputs& inputs) {
   namespace metrics = federation::metrics;
   constexpr std::size_t most_compared = 8;
   const std::vector<std::string> names = texts_in(body, "runs");
@@ -75,15 +77,23 @@ Result<Json> compare_runs(const Json& body, Workplace& workplace) {
   for (const std::string& name : names) {
     HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(name));
     HIPPOCRYPT_TRY(Json state, workplace.look(name));
+    state.update(inputs.of(folder, metrics::first_time(folder / "metrics.jsonl")));
+    Json settings = Json::object();
     app::ChartSeries losses{name, {}};
     metrics::MetricsFollower{folder / "metrics.jsonl"}.news([&](const metrics::Event& event) {
-      if (const auto* start = std::get_if<metrics::RunStart>(&event))
-        state["settings"] = start->settings;
+      if (const auto* start = std::get_if<metrics::RunStart>(&event)) {
+        settings = start->settings;
+        for (const auto& [hospital, budget] : start->budgets)
+          settings["budget of " + hospital] = fmt::format("{:g}", budget);
+      }
       if (const auto* round = std::get_if<metrics::Round>(&event);
           round != nullptr && round->is_closed()) {
         losses.points.push_back({static_cast<double>(round->round), round->loss});
       }
     });
+    // What was in effect takes the place of what was written.
+    state["settings"] = written_settings_json(folder);
+    state["settings"].update(settings);
     chart.series.push_back(std::move(losses));
     runs.push_back(std::move(state));
   }
@@ -103,18 +113,18 @@ Result<Json> own_model(const net::HttpCall& call, const Json& body, Workplace& w
 }  // namespace
 
 void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
+  const auto inputs = std::make_shared<RunInputs>();
   add_json(router, "GET", "/api/runs",
-           [&, inputs = std::make_shared<RunInputs>()](const auto& call, const Json&) {
-             return list(call, workplace, *inputs);
-           });
+           [&, inputs](const auto& call, const Json&) { return list(call, workplace, *inputs); });
   add_json(router, "GET", "/api/runs/*",
            [&](const auto& call, const Json&) { return workplace.look(call.names.front()); });
   add_route(router, "GET", "/api/runs/*/live", [&](auto& call) { return follow(call, workplace); });
   add_json(router, "DELETE", "/api/runs/*", [&](const auto& call, const Json&) {
     return done(workplace.delete_run(call.names.front()));
   });
-  add_json(router, "POST", "/api/comparison",
-           [&](const auto&, const Json& body) { return compare_runs(body, workplace); });
+  add_json(router, "POST", "/api/comparison", [&, inputs](const auto&, const Json& body) {
+    return compare_runs(body, workplace, *inputs);
+  });
   add_json(router, "POST", "/api/runs/*/stop", [&](const auto& call, const Json&) -> Result<Json> {
     HIPPOCRYPT_TRY_VOID(workplace.check_control(call.names.front()));
     HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));

@@ -32,14 +32,14 @@ OTHER_FIGURES = {
         "privacy/accounting/run_bound.cpp privacy/accounting/run_bound.hpp federation/adapter/adapter_output.cpp"),
     "a target that the user has typed": (
         "app/compare/arms.cpp cli/commands/budget_plan.cpp cli/commands/budget_what_if.cpp "
-        "privacy/accounting/calibration.cpp"),
+        "privacy/accounting/calibration.cpp app/study/limits.cpp"),
     "the budget that a study's next run needs": "app/study/next_run.cpp",
     "an audit's measurement": "privacy/audit/canaries.cpp app/audit/audit_report.hpp app/audit/run_audit.cpp",
     "what is spent, in users' programs": "examples/01_simulate.cpp examples/03_sqlite_notes.cpp",
     "the help of a setting": "federation/common/settings/site_settings.cpp",
     "what is spent, in the text that the program has sent": (
         "cli/console/page/accounts.js cli/console/page/answers.js cli/console/page/budget.js "
-        "python/hippocrypt/__init__.py"),
+        "cli/console/page/standing.js python/hippocrypt/__init__.py"),
     "another meaning of the word": "model/training/optimizer.cpp app/hub/hub_client.cpp",
 }
 CELLS = {

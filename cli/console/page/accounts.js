@@ -1,6 +1,6 @@
 // The wizard's questions and notices about privacy accounts.
 
-import { button, element, field, ifAllCollude, named, number, problem, table, warning } from "./elements.js";
+import { button, element, field, formWarning, ifAllCollude, named, number, problem, showProblem, table } from "./elements.js";
 import { post } from "./server.js";
 
 /** Asks whose the notes are, and offers the accounts that exist. Sets `source.hospital` and calls `changed`. */
@@ -52,9 +52,9 @@ export function spendingView(config, answer, decided) {
         ...hospitals.filter((one) => one.is_new).map(newAccount)];
     const question = overlap ? overlapQuestion(overlap, hasChangedIds, (isStated) => decided((answer.allowsOverlap = isStated))) : [];
     place.replaceChildren(element("h3", {}, "Privacy budget"), ...charged,
-      ...notices.map(({ code, text }) => warning(`${code === "toy_model" ? causeOf(text) : text}.`)), ...question);
+      ...notices.map(({ code, text }) => formWarning(`${code === "toy_model" ? causeOf(text) : text}.`, place)), ...question);
     decided(!overlap);
   };
-  post("/api/spending", { config }).then(show, (error) => place.replaceChildren(problem(error)));
+  post("/api/spending", { config }).then(show, (error) => showProblem(error, place));
   return place;
 }

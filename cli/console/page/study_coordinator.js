@@ -1,12 +1,12 @@
 // The coordinator creates a study, approves its hospitals, runs the aggregator and prepares later runs.
 
-import { action, badge, card, checkbox, choice, confirmed, element, field, fieldError, fields, fill, fold, hint, listIn, paragraph, part, row, select, textBox, warning } from "./elements.js";
+import { action, badge, card, checkbox, choice, confirmed, decimal, element, field, fieldError, fields, fill, fold, hint, listIn, paragraph, part, row, select, textBox, warning } from "./elements.js";
 import { isActive } from "./jobs.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
 import { optionFields } from "./options.js";
 import { checkSettings, settingsForm } from "./settings.js";
 import { adviceView } from "./study_messages.js";
-import { afterTicking, decimalIn, fileLink, fingerprint, heading, preflightView, processView, step, studyFile } from "./study_parts.js";
+import { afterTicking, fileLink, fingerprint, heading, preflightView, processView, step, studyFile } from "./study_parts.js";
 import { tasks } from "./tasks.js";
 import { promptExamples } from "./public_tables.js";
 import { instructionField } from "./written_answers.js";
@@ -85,8 +85,8 @@ function laterRunForm(role, send) {
   const start = textBox("from-adapter");
   const update = async () => {
     checkSettings(form);
-    const said = await send("update", { run: run.value.trim(), from_adapter: start.value.trim(), budget: decimalIn(budget), hospitals: listIn(hospitals.value),
-      settings: assignments({ ...settings, "privacy.epsilon": decimalIn(epsilon), "run.rounds": rounds.value.trim() }) });
+    const said = await send("update", { run: run.value.trim(), from_adapter: start.value.trim(), budget: decimal(budget.value), hospitals: listIn(hospitals.value),
+      settings: assignments({ ...settings, "privacy.epsilon": decimal(epsilon.value), "run.rounds": rounds.value.trim() }) });
     fill(outcome, adviceView(said), paragraph("The settings are saved. The aggregator offers them from its next start, and a new hospital needs the new invitation."));
   };
   const form = fold("Change the settings for a later run", hint("An empty box keeps its setting. Do not choose settings by looking at earlier results."),

@@ -1,11 +1,11 @@
 // A hospital reviews an invitation, sends its request, joins, and accepts changed settings.
 
-import { action, badge, busy, card, checkbox, choice, element, field, fields, fill, fold, hint, paragraph, part, problem, row, select, table, textBox, warning } from "./elements.js";
+import { action, badge, busy, card, checkbox, choice, decimal, element, field, fields, fill, fold, hint, paragraph, part, problem, row, select, table, textBox, warning } from "./elements.js";
 import { isActive } from "./jobs.js";
 import { modelChoice } from "./model_choice.js";
 import { singleSource } from "./note_source.js";
 import { checksView, inPageWords } from "./study_messages.js";
-import { afterComparing, afterTicking, decimalIn, fileLink, fingerprint, heading, preflightView, processView, step, studyFile } from "./study_parts.js";
+import { afterComparing, afterTicking, fileLink, fingerprint, heading, preflightView, processView, step, studyFile } from "./study_parts.js";
 
 /** The program writes each term as a heading with a colon, and indents its further lines. */
 const termsView = (terms) => element("dl", { class: "terms user-text" }, terms.trim().split(/\n(?=\S)/).map((term) => {
@@ -65,8 +65,8 @@ async function invitationForm(file, ownName, accepted) {
   const collusion = textBox("own-collusion-budget", { inputmode: "decimal", "data-names": "hospital.collusion_budget" });
   const chosen = { source: null, hasModel: false };
   const show = action("Review the terms", () => review(terms,
-    { ...file, ...answers, ...rare.values(), name: name.value, notes: chosen.source?.request, budget: decimalIn(budget),
-      collusion_budget: decimalIn(collusion) }, !ownName, accepted),
+    { ...file, ...answers, ...rare.values(), name: name.value, notes: chosen.source?.request, budget: decimal(budget.value),
+      collusion_budget: decimal(collusion.value) }, !ownName, accepted),
   terms, { class: "main", disabled: !ownName });
   const changed = (changes) => {
     Object.assign(chosen, changes);
@@ -128,7 +128,7 @@ export function hospitalView(first, refresh) {
     process.draw(role.process, () => processView(role.process, participationState(role.process)));
     buttons.draw({ ...role, process: role.process.status }, () => role.is_approved && joinButtons(role, send, failures));
     settings.draw(role.is_approved, () => role.is_approved &&
-      [row(action("Review the aggregator's settings", () => review(terms, { ...rare.values(), collusion_budget: decimalIn(collusion) }, false, refresh), terms)),
+      [row(action("Review the aggregator's settings", () => review(terms, { ...rare.values(), collusion_budget: decimal(collusion.value) }, false, refresh), terms)),
         terms, rare.view, fold("A limit for shared noise", collusionField(collusion)), preflightView("join")]);
     certificate.draw([role.is_approved, role.request_fingerprint], () => certificateSteps(role, send));
   };

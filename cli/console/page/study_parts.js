@@ -9,9 +9,6 @@ export const step = (name, body) => post(`/api/study/${name}`, body).catch((erro
   throw Object.assign(error, { message: withControls(error.message) });
 });
 
-/** Returns the text of a box for a number, in which a comma before one or two digits is a decimal comma. */
-export const decimalIn = (box) => box.value.trim().replace(/^(\d+),(\d\d?)$/, "$1.$2");
-
 export const heading = (text) => element("h3", {}, text);
 export const fingerprint = (digits) => element("p", {}, element("code", { class: "fingerprint" }, digits));
 export const fileLink = (name) => link(`Download ${name}`, `/api/study/files/${encodeURIComponent(name)}`, { download: true });
