@@ -49,7 +49,8 @@ std::optional<bool> holds_withdrawn_notes(const std::filesystem::path& file,
 }  // namespace
 
 std::filesystem::path upload_mark_of(const std::filesystem::path& file) {
-  return file.parent_path() / ".uploads" / file.filename();
+  const std::filesystem::path folder = std::filesystem::absolute(file).parent_path();
+  return folder.parent_path() / ".uploads" / folder.filename() / file.filename();
 }
 
 bool is_note_copy(const std::filesystem::path& file) {
