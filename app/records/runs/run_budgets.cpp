@@ -133,9 +133,13 @@ ordered_json rounds_of_report(const privacy::BudgetReport& report) {
   return rounds;
 }
 
-ordered_json after_run_json(const privacy::BudgetReportRow* last) {
+ordered_json after_run_json(const std::string& run, const privacy::BudgetReport& report) {
+  const privacy::BudgetReportRow* last = report.after_run(run);
   if (last == nullptr) return nullptr;
-  return {{"epsilon", last->epsilon}, {"limit", or_null(last->limit)}, {"delta", last->delta}};
+  ordered_json json{
+      {"epsilon", last->epsilon}, {"limit", or_null(last->limit)}, {"delta", last->delta}};
+  if (report.collusion) json["collusion_epsilon"] = last->collusion_epsilon;
+  return json;
 }
 
 }  // namespace
@@ -190,7 +194,7 @@ ordered_json to_json(const federation::RunRecord& record,
                          {"relation", to_string(report.counts.relation())},
                          {"delta_total", report.delta_total},
                          {"evaluation", to_json(report.evaluation)},
-                         {"after_run", after_run_json(report.after_run(record.run))}});
+                         {"after_run", after_run_json(record.run, report)}});
     hospitals.back()["rounds"] = rounds_of_report(report);
     hospitals.back()["history"] = history_json(report);
     federation::write_collusion(hospitals.back(), report.collusion);
