@@ -42,6 +42,22 @@ class TrainEvaluationTest : public StudyTest {
     options_.resume = "study";
   }
 
+  /// Returns the options of a run whose scores have little noise, and are best after round 2.
+  TrainOptions best_after_round_two(const Words& overrides) {
+    Words settings{"run.rounds=8", "evaluation.epsilon=2", "evaluation.every=1"};
+    settings.append_range(overrides);
+    TrainOptions options;
+    options.runs = options_.runs;
+    options.config = succeeded(resolve_config(study(1, settings))).config;
+    options.config.evaluation.noise_multiplier = 0.05;
+    options.resources.scorer = [this](auto&&, auto&&, const auto& units, auto&&...) {
+      const float loss = 1 + 4 * std::abs(scored_rounds_++ - 2);
+      return federation::UnitCounts(units.size(), {loss, 10 - loss});
+    };
+    return options;
+  }
+
+  float scored_rounds_ = 0;
   const Words scored_{"run.rounds=3", "evaluation.epsilon=2", "evaluation.every=1"};
   const std::string all_charges_ = "s1 e1 s2 e2 s3 e3 e4 ";
 };
@@ -81,24 +97,59 @@ TEST_F(TrainEvaluationTest, ARunThatBeganWithoutItResumesWithoutIt) {
 }
 
 TEST_F(TrainEvaluationTest, StopsWithoutPatienceAndKeepsTheBestAdapter) {
-  TrainOptions options;
-  options.runs = options_.runs;
-  options.config = succeeded(resolve_config(study(1, {"run.rounds=8", "privacy.noise_multiplier=0",
-                                                      "evaluation.epsilon=2", "evaluation.every=1",
-                                                      "evaluation.patience=1"})))
-                       .config;
-  float rounds = 0;
-  options.resources.scorer = [&rounds](auto&&, auto&&, const auto& units, auto&&...) {
-    const float loss = 1 + 4 * std::abs(rounds++ - 2);  // It is lowest after round 2.
-    return federation::UnitCounts(units.size(), {loss, 10 - loss});
-  };
-  options.config.evaluation.noise_multiplier = 0.05;
-  const auto run = succeeded(train_hospital(options));
+  const auto run = succeeded(train_hospital(
+      best_after_round_two({"privacy.noise_multiplier=0", "evaluation.patience=1"})));
   EXPECT_EQ(run.record.status, federation::RunStatus::finished);
   EXPECT_EQ(run.record.rounds, 4U);
   EXPECT_EQ(history(run.run_folder).kept_round, 2U);
   const auto two_rounds = succeeded(train(study(1, {"privacy.noise_multiplier=0"}), options_));
   EXPECT_EQ(weights(run.run_folder), weights(two_rounds.folder()));
+}
+
+TEST_F(TrainEvaluationTest, ARunThatStopsOnItsScoresPaysForItsWholePlanOnce) {
+  TrainOptions options = best_after_round_two({"run.rounds=6", "privacy.noise_multiplier=1",
+                                               "privacy.budget=inf", "evaluation.patience=1"});
+  const auto run = succeeded(train_hospital(options));
+  const std::string whole_plan = "s1 e1 s2 e2 s3 e3 s4 e4 s5 s6 e5 e6 e7 ";
+  EXPECT_EQ(run.record.rounds, 4U);
+  EXPECT_EQ(charges(run.run_folder), whole_plan);
+
+  // This is what a process leaves that is killed before it writes the adapter.
+  std::filesystem::remove(run.run_folder / "adapter/adapter_model.safetensors");
+  options.resume = run.run_folder;
+  EXPECT_EQ(succeeded(train_hospital(options)).record.rounds, 4U);
+  EXPECT_EQ(charges(run.run_folder), whole_plan);
+}
+
+TEST_F(TrainEvaluationTest, ARunWhoseBudgetEndsDeliversItsBestAdapter) {
+  const auto stopped = train_hospital(best_after_round_two(
+      {"privacy.sampling_rate=1", "privacy.noise_multiplier=0.05", "privacy.budget=1080"}));
+  ASSERT_FALSE(stopped);
+  EXPECT_THAT(stopped.error().detail, HasSubstr("stopped after step 4 of 8"));
+  EXPECT_THAT(stopped.error().detail, HasSubstr("the adapter so far is in"));
+  EXPECT_EQ(history(options_.runs / "study").kept_round, 2U);
+}
+
+TEST_F(TrainEvaluationTest, AWithdrawalBeforeAChargeIsWrittenPreventsItsStep) {
+  std::atomic<bool> stop = false;
+  bool has_withdrawn = false;
+  int sums = 0;
+  TrainOptions options;
+  options.runs = options_.runs;
+  options.config = succeeded(resolve_config(study(1))).config;
+  options.stop = &stop;
+  options.on_stage = [&](privacy::LotStage stage) {
+    has_withdrawn |= stage == privacy::LotStage::planned && sums == 1;
+    if (stage == privacy::LotStage::summed) ++sums;
+  };
+  options.resources.before_step = [&](const std::atomic<bool>&) {
+    stop = has_withdrawn;
+    return !has_withdrawn;
+  };
+  EXPECT_EQ(train_hospital(options).error().code, Errc::cancelled);
+  EXPECT_EQ(sums, 1);
+  options_.resume = "study";
+  EXPECT_EQ(charges(succeeded(train(study(1), options_)).folder()), "s1 s2 s2 ");
 }
 
 TEST_F(TrainEvaluationTest, AWithdrawalDuringTheScoringPreventsItsCharge) {

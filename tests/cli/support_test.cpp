@@ -56,11 +56,13 @@ TEST(TextTable, AlignsColumnsWithoutTrailingBlanks) {
   TextTable table{{{"hospital"}, {"epsilon", Align::right}, {"note"}}};
   table.add_row({"st-anna", "1.25", ""});
   table.add_row({"Zürich", "10.5", "full"});
+  table.add_row({"東京病院", "8", "full"});
   EXPECT_EQ(table.str(),
             "hospital  epsilon  note\n"
             "--------  -------  ----\n"
             "st-anna      1.25\n"
-            "Zürich       10.5  full\n");
+            "Zürich       10.5  full\n"
+            "東京病院        8  full\n");
 }
 
 TEST(TextTableDeathTest, RefusesARowOfAnotherWidth) {

@@ -89,7 +89,7 @@ class SpendingHistory(FrontEndTest):
         self.assertIn("paused", [event["code"] for event in self.events(run, "warning")])
         rows = self.rows("south")
         began_with = next(row["dataset"] for row in rows if row["run"] == run)
-        # One step may have begun before the withdrawal was recorded.
+        # One step may be charged after the withdrawal, and is then not taken.
         self.assertNotIn(began_with, [row["dataset"] for row in (*rows[known + 1:], rows[-1])], said)
 
     # The check after each event follows.

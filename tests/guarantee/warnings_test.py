@@ -84,6 +84,11 @@ class WarningsTest(FrontEndTest):
         with self.subTest("generate"):
             self.assertIn(TEST_PARAMETERS,
                           self.finish("generate", "--site", "site.toml", "--prompt", "The", "--max-tokens", "1"))
+        with self.subTest("a replaced base model"):
+            settings = self.folder / "federation.toml"
+            settings.write_text(settings.read_text().replace("data/model", "data/extraction/model"))
+            adapter = next(self.folder.glob("state/*/adapter"))
+            self.assertIn("; restore", self.refusal("generate", "--site=site.toml", "--adapter", adapter, "--prompt=A"))
 
     def test_preflight(self) -> None:
         self.write_federation()

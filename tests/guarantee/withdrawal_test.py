@@ -8,10 +8,12 @@ import sqlite3
 import subprocess
 import time
 import unittest
+import zipfile
 from contextlib import closing, suppress
 from pathlib import Path
 
-from front_end import FrontEndTest, Terminal
+from console_access_test import ConsoleTest
+from front_end import PATIENCE_S, FrontEndTest, Terminal
 from program import MODEL
 from released_test import ReleasedTest
 from yearly_registry import write_export
@@ -53,6 +55,13 @@ class Places(WithdrawalTest):
         self.assertNotIn("not found", self.withdraw("P18", "--runs", work / "archive"))
         self.folder = work
         self.assertEqual(self.files_with("Specimen 17 of"), [])
+
+    def test_cross_validation_leaves_the_patient_out(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("own", "one", "--internal")
+        self.withdraw("P17")
+        self.assertRegex(self.finish("classify", "one.csv", "--run=own", "--accuracy=0.9"), r"\b99 cases")
+        self.assertIn("train them again: own.", self.withdraw("P18"))
 
     def test_a_later_evaluation_quotes_no_withdrawn_patient(self) -> None:
         write_export(self.folder / "one", range(100))
@@ -130,6 +139,70 @@ class Places(WithdrawalTest):
         self.assertEqual(self.files_with("Specimen 17 of north"), [])
 
 
+class InTheConsole(WithdrawalTest, ConsoleTest):
+    def upload(self, name: str, content: bytes) -> None:
+        connection = self.connect()
+        connection.request("POST", f"/api/notes?name={name}", content, self.bearer)
+        self.assertEqual(json.load(connection.getresponse())["path"], f"notes/{name}")
+
+    def finish_job(self, work: str, **request: object) -> None:
+        job = self.ask("/api/jobs", {"work": work, "run": "first", **request})["job"]
+        deadline = time.monotonic() + PATIENCE_S
+        while (state := self.ask(f"/api/jobs/{job}"))["status"] == "running" and time.monotonic() < deadline:
+            time.sleep(0.05)
+        self.assertEqual(state["status"], "finished", state)
+
+    def test_uploads_and_results_keep_nothing_of_the_patient(self) -> None:
+        write_export(self.folder / "one", range(100))
+        notes = (self.folder / "one.csv").read_bytes()
+        self.open_console(password=False)
+        self.upload("one.csv", notes)
+        self.upload("one-registry.csv", (self.folder / "one-registry.csv").read_bytes())
+        kept = "Fall;MRN;Befund\r\n1;P16;Größe 2 cm\r\n".encode("cp1252")
+        self.upload("unread.csv", kept + b'2;P017;"Specimen 17 of one.\r\nSecond line"\r\n')
+        self.upload("others.csv", b"patient_id,text\nP18,Carcinoma of the lung.\n")
+        self.upload("letter.txt", b"Dear colleague, thank you.")
+        (self.work / "notes/own.csv").write_bytes(notes)
+        self.upload("own.csv", notes)
+        desk, self.folder = self.folder, self.work
+        WithdrawalTest.train(self, "first", "notes/one", "--hospital=anna", *PRIVATE)
+        self.finish_job("table", notes={"path": "notes/one.csv"})
+        self.finish_job("table", notes={"path": "notes/others.csv"})
+        self.finish_job("table", notes={"path": "notes/one.csv", "patient": "none"})
+        self.finish_job("evaluation")
+        self.folder = desk
+        self.assertRegex(self.withdraw("P17"), r"No patient IDs were found in these uploads.*: \S*notes/letter.txt\.")
+        self.assertEqual([job["job"] for job in self.ask("/api/jobs")["jobs"]], ["table-2"])
+        self.assertEqual([file.name for file in self.work.rglob("*.csv") if b"P17," in file.read_bytes()], ["own.csv"])
+        self.assertEqual((self.work / "notes/unread.csv").read_bytes(), kept)
+        self.assertEqual(len((self.work / "notes/one.csv").read_text().splitlines()), 100)
+        self.finish_job("evaluation")
+
+    def test_a_stopped_run_resumes_with_what_is_left_or_with_a_new_upload(self) -> None:
+        def archive_without(patient: str) -> bytes:
+            with zipfile.ZipFile(self.folder / "export.zip", "w") as archive:
+                archive.writestr("south.csv", "".join(row for row in rows if not row.startswith(f"{patient},")))
+            return (self.folder / "export.zip").read_bytes()
+
+        for ward in ("north", "south"):
+            self.write_notes(f"{ward}.csv")
+        rows = (self.folder / "south.csv").read_text().splitlines(keepends=True)
+        self.open_console(password=False)
+        self.upload("north.csv", (self.folder / "north.csv").read_bytes())
+        self.upload("south.zip", archive_without("nobody"))
+        for ward, upload in (("north", "north.csv"), ("south", "south.zip")):
+            self.write_config(f"{ward}.toml", {ward: f"work/notes/{upload}"})
+            self.finish("train", f"{ward}.toml")
+            (self.folder / f"runs/{ward}/adapter/adapter_model.safetensors").unlink()  # A kill can leave that.
+            self.withdraw(f"{ward}-3", f"--hospital={ward}")
+        self.assertIn("continues without 1 patient", self.finish("train", "--resume=north"))
+        self.assertIn("upload the notes under this name again", self.refusal("train", "--resume=south"))
+        self.upload("south.zip", archive_without("nobody"))
+        self.assertIn("held patients who have withdrawn, and was deleted", self.refusal("train", "--resume=south"))
+        self.upload("south.zip", archive_without("south-3"))
+        self.assertIn("continues without 1 patient", self.finish("train", "--resume=south"))
+
+
 class DuringOtherWork(WithdrawalTest):
     def test_the_epsilon_covers_a_run_that_ends_while_the_question_is_open(self) -> None:
         write_export(self.folder / "one", range(100))
@@ -180,6 +253,8 @@ class Refusals(WithdrawalTest):
                         "--patient=" + ("none" if name == "unnamed" else column), "-o", f"{name}.toml")
             self.assertIn("may hold patients who have withdrawn", self.refusal("train", f"{name}.toml"))
         self.finish("train", "unnamed.toml", "--allow-overlap")
+        self.assertIn("cannot tell which of their patients have withdrawn",
+                      self.refusal("classify", "one.csv", "--run=unnamed", "--accuracy=0.9"))
         other_home = {"HIPPOCRYPT_HOME": str(self.folder / "other")}
         self.assertIn("have withdrawn in another ledger home", self.refusal("train", "prefix.toml", **other_home))
         self.assertIn("an account in another ledger home",

@@ -7,6 +7,7 @@ import json
 import os
 import pickle
 import shutil
+import shutil
 import subprocess
 import sys
 import time
@@ -31,13 +32,13 @@ CONCEPTS = ("concept_id,concept_name,domain_id,vocabulary_id,concept_class_id,st
             "12,Cough,Condition,Own,Finding,,=C,19700101,20991231,\n"
             "14,Fever,Condition,Other,Finding,,G,19700101,20991231,\n"
             "13,Pain,Drug,Own,Brand,S,P,19700101,20991231,\n").replace(",", "\t")
-CONFIG = f"""run.seed = 1
-model.path = "{SOURCE}/data/encoder"
-task = {{type = "extraction", kinds = ["finding"]}}
-training = {{recipe = 2, effort = "quick"}}
-privacy = {{noise_multiplier = 0, budget = inf, patients = 40, ledger = "run"}}
+CONFIG = """run.seed = 1
+model.path = "encoder"
+task = {type = "extraction", kinds = ["finding"]}
+training = {recipe = 2, effort = "quick"}
+privacy = {noise_multiplier = 0, budget = inf, patients = 40, ledger = "run"}
 encryption.oracle = "plain-fp32"
-hospital = [{{name = "a", notes = "notes.jsonl"}}]
+hospital = [{name = "a", notes = "notes.jsonl"}]
 """
 DETAILS = ("--run=finder", "--threads=1", "--assertion=judge", "--codes=athena", "--code-limit=finding=Condition")
 WITH_COLUMN = PROGRAM.parents[1] / "tests/terminal/hippocrypt-added-column"
@@ -58,6 +59,7 @@ class MentionDetailsTest(ProgramTest):
     def test_every_output(self) -> None:
         """The checks share two runs: one that only finds mentions, and one that has learned negation."""
         self.environment["OMP_NUM_THREADS"] = "1"
+        shutil.copytree(SOURCE / "data/encoder", self.folder / "encoder")
         (self.folder / "run.toml").write_text(CONFIG)
         (self.folder / "athena").mkdir()
         (self.folder / "athena/CONCEPT.csv").write_text(CONCEPTS)
@@ -69,7 +71,8 @@ class MentionDetailsTest(ProgramTest):
             self.succeed("train", "run.toml", f"--set=run.name={name}", f"--set=task.assertions={taught}")
         self.rows = self.extract(*DETAILS)
         for check in (self.check_table, self.check_suggestions, self.check_service, self.check_console,
-                      self.check_added_column, self.check_counts, self.check_nightly_job, self.check_python):
+                      self.check_added_column, self.check_counts, self.check_nightly_job, self.check_python,
+                      self.check_replaced_base):
             with self.subTest(check.__name__):
                 check()
 
@@ -82,6 +85,11 @@ class MentionDetailsTest(ProgramTest):
         for flag, cause in (("--code-limit=drug=Drug", "choose among finding"), ("--assertion=finder", "no head"),
                             ("--output=athena/CONCEPT.csv", "overwritten")):
             self.assertIn(cause, self.refusal("extract", "plain.jsonl", "--run=finder", "--codes=athena", flag))
+
+    def check_replaced_base(self) -> None:
+        """--model lets the first model use another base model, but not the second."""
+        shutil.copy(SOURCE / "data/model/tokenizer.json", self.folder / "encoder")
+        self.assertRegex(self.refusal("extract", "plain.jsonl", *DETAILS, "--model=encoder"), "judge.*; restore")
 
     def check_suggestions(self) -> None:
         self.succeed("extract", "plain.jsonl", *DETAILS, "--format=brat", "-o", "brat")
