@@ -10,10 +10,7 @@
 #include "federation/client/state/own_account.hpp"
 
 namespace hippocrypt::actors {
-namespace {
 
-/// Returns this hospital's report, if there is any. Errors: unsupported (the aggregator takes
-/// none), those of ReceivedOrigin::decode, admit_dependencies and check_start.
 Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options,
                                            ByteView document) {
   HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(document));
@@ -31,8 +28,6 @@ Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options
   const std::string text = federation::history_text(options.inherited.without_ledgers());
   return std::optional{Frame{SharedBytes{Bytes(text.begin(), text.end())}}};
 }
-
-}  // namespace
 
 Participation::Participation(caf::actor_system& system, const Own& own)
     : system_{system}, own_{own}, self_{system}, observer_{caf::actor_cast<caf::actor>(self_)} {

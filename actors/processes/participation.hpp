@@ -48,6 +48,11 @@ class LedgerRefusal {
   std::optional<Error> error_;
 };
 
+/// Returns this hospital's report, if there is any. Errors: unsupported (the aggregator takes
+/// none), those of ReceivedOrigin::decode, admit_dependencies and check_start.
+Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options,
+                                           ByteView document);
+
 /// Ends connection and actor when it dies. `system` and `own` must outlive it.
 class Participation {
  public:
