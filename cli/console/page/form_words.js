@@ -102,7 +102,7 @@ const needsCommandLine = (text) => new RegExp(String.raw`${flag}|(?<![\w.])\w+ =
 
 /** Leaves out the asides and remedies that nobody can follow on a page. The remedies come after the first semicolon. */
 function withoutCommandLine(text) {
-  const withoutAsides = text.replace(/ \([^()]*\)/g, (aside) => (needsCommandLine(aside) ? "" : aside));
+  const withoutAsides = text.replace(/ \([^()]*\)/g, (aside) => (needsCommandLine(aside) || aside.includes(" = ") ? "" : aside));
   const [cause, ...remedies] = withoutAsides.split("; ");
   const possible = remedies.map((remedy) => remedy.split(", or ").filter((way) => !needsCommandLine(way)).join(", or "));
   return [cause, ...possible.filter(Boolean)].join("; ");
