@@ -115,6 +115,17 @@ class ConsoleTest(unittest.TestCase):
         browser.click("What does the server see?")
         browser.see("First time")
         self.assertEqual(browser.complaints(), [])
+        self.check_that_a_replaced_base_model_answers_nothing()
+
+    def check_that_a_replaced_base_model_answers_nothing(self) -> None:
+        (file,) = self.console.folder.glob("runs/*/adapter/adapter_record.json")
+        self.addCleanup(file.write_text, file.read_text())
+        record = json.loads(file.read_text())
+        record["base_model"]["fingerprint"]["vocabulary"] = "0" * 64
+        file.write_text(json.dumps(record))
+        self.browser.click("Continue the text")
+        self.browser.see("restore that model")
+        self.browser.complaints()  # The browser logs the refused requests.
 
     def answers(self) -> list[str]:
         return [one.text for one in self.browser.driver.find_elements("class name", "answer")]
