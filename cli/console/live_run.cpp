@@ -163,10 +163,18 @@ void LiveRun::add_stopped_charges(federation::RunRecord& record) {
   }
   for (federation::HospitalRecord& entry : record.hospitals) {
     const auto own = std::ranges::find(*stopped_budgets_, entry.name, &app::HospitalBudget::name);
-    if (own == stopped_budgets_->end()) continue;
+    if (own == stopped_budgets_->end() || own->report.after_run(record.run) == nullptr) continue;
     entry.epsilon = own->report.spent.epsilon;
     entry.collusion = own->report.collusion;
   }
+}
+
+bool LiveRun::has_charged_nothing(const federation::RunRecord& record) const {
+  const auto is_uncharged = [&record](const app::HospitalBudget& budget) {
+    return budget.report.after_run(record.run) == nullptr;
+  };
+  return stopped_budgets_ && !stopped_budgets_->empty() &&
+         std::ranges::all_of(*stopped_budgets_, is_uncharged);
 }
 
 Result<Json> LiveRun::look() {
@@ -199,6 +207,7 @@ Result<Json> LiveRun::look() {
              {"server_bytes", std::max(record.bytes_up + record.bytes_down, server_bytes_)},
              {"aggregator_bytes", aggregator_bytes_},
              {"hospitals", hospitals(record)},
+             {"charged_nothing", has_charged_nothing(record)},
              {"notes", notes_},
              {"warnings", warnings},
              {"adapter", record.adapter},

@@ -24,8 +24,8 @@ class LiveRun {
   /// {run, status, control, oracle, rounds, rounds_planned, progress, seconds, seconds_left, loss,
   /// heldout_loss, server_bytes, aggregator_bytes, hospitals[{name, title, status, detail, epsilon,
   /// budget, loss, rounds, late_rounds, round_seconds}], notes[], warnings[], failure, step,
-  /// steps_planned}, the fields of run_outcome(), and at an aggregator each hospital's connection
-  /// and since; what is not known is null. Errors: those of load_run_record.
+  /// steps_planned, charged_nothing}, the fields of run_outcome(), and at an aggregator each
+  /// hospital's connection and since; what is not known is null. Errors: those of load_run_record.
   Result<nlohmann::ordered_json> look();
 
  private:
@@ -39,6 +39,7 @@ class LiveRun {
   template <class Other>
   void take(const Other& /*event*/) {}
   void add_stopped_charges(federation::RunRecord& record);
+  bool has_charged_nothing(const federation::RunRecord& record) const;
   double progress() const;
   double seconds_left(const federation::RunRecord& record) const;
   nlohmann::ordered_json hospitals(const federation::RunRecord& record) const;

@@ -64,6 +64,7 @@ export function progressAnswer(state) {
 function spendingView(state) {
   const account = worstAccount(state);
   if (!account) return [paragraph("Each hospital keeps its own account and budget.")];
+  if (state.charged_nothing) return [paragraph("This run has charged nothing.")];
   const { epsilon, budget } = account;
   if (typeof epsilon !== "number") return [!state.privacy_headline && paragraph("The ledger holds steps without noise.")];
   if (epsilon === 0 && state.status !== "finished") return [paragraph("The spent budget is shown after the first round.")];

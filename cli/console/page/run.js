@@ -94,7 +94,7 @@ export function showRun(content, run) {
     if (!state.hospitals) return end.draw([state.status, "without a record"], () => state.status === "failed" && waysBack());
     warnings.draw([...state.warnings, ...state.privacy_warnings], (all) => all.map(warning));
     benefit.draw(state, state.status === "finished" ? benefitAnswer : progressAnswer);
-    cost.draw([state.hospitals, state.privacy_headline, state.study_result, state.status], () => costAnswer(state));
+    cost.draw([state.hospitals, state.privacy_headline, state.study_result, state.status, state.charged_nothing], () => costAnswer(state));
     next.draw([state.status, state.adapter, state.task, state.may_leave_text], () => nextAnswer(state, failures));
     own.draw(state.own_model, (comparison) => comparison && ownModelView(comparison));
     hospitals.draw(state.hospitals, (all) => (all.length > 1 || state.federated) && hospitalTable(all));
