@@ -29,8 +29,8 @@ Status show_plan(const PlanQuestion& question, bool as_json);
 
 /// The accounts in the user's ledger home, at `delta`. JSON: {home, delta, accounts[{hospital,
 /// unit, epsilon, steps, runs[{run, rounds, steps, epsilon, last_charge}]}]}, where a run's epsilon
-/// is that of its cohort after it; each account also has its `cohorts`. Errors: out_of_range
-/// (delta), those of ledger_home and of reading a ledger.
+/// is that of its cohort after it; each account also has its `cohorts`. Errors: those of
+/// ledger_home and of reading a ledger.
 Status show_accounts(bool as_json, bool lists_rounds);
 
 /// `model` is the statement of the run's adapter.

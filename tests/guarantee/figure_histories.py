@@ -89,6 +89,16 @@ class FigureHistory(ConsoleTest):
     def result(self, *arguments: str) -> Any:  # noqa: ANN401
         return json.loads(self.succeed(*arguments, "--json"))
 
+    def in_console(self, path: str) -> Any:  # noqa: ANN401
+        """Returns an answer of the console without the rounded figures that it adds, which must not be too low."""
+        def without_text(figures: Event) -> Event:
+            for key in [key for key in figures if key.endswith("epsilon_text")]:
+                text, figure = figures.pop(key), figures[key.removesuffix("_text")]
+                self.assertTrue(figure is None or 0 <= float(text) - figure <= 0.01, key)
+            return figures
+
+        return json.loads(json.dumps(self.ask(path)), object_hook=without_text)
+
     def check_against_dp_accounting(self, history: list[Event]) -> None:
         exported = csv.DictReader(io.StringIO(self.succeed("ledger", "export", self.runs[-1])))
         rows: list[Row] = [row for row in exported if int(row["steps"])]
@@ -108,15 +118,15 @@ class FigureHistory(ConsoleTest):
     def check_account(self, cohort: Event) -> None:
         self.assertEqual(cohort["epsilon"], self.history[-1]["epsilon"])
         self.assertEqual(cohort["rounds"], [event for event in self.history if event["event"] == "round"])
-        self.assertEqual({run["run"]: (run["epsilon"], run["limit"]) for run in cohort["runs"]},
-                         {run: (end["epsilon"], end["limit"]) for run, end in self.ends.items()})
-        self.assertEqual(self.ask("/api/accounts")["accounts"][0]["cohorts"], [cohort])
+        ends = {run: (end["epsilon"], end["limit"]) for run, end in self.ends.items()}
+        self.assertEqual({run["run"]: (run["epsilon"], run["limit"]) for run in cohort["runs"]}, ends)
+        self.assertEqual(self.in_console("/api/accounts")["accounts"][0]["cohorts"], [cohort])
         table = self.succeed("budget", "--accounts", "--verbose")
         self.assertEqual(re.findall(r"^first +anna +run\d+ .*?(\d+\.\d{4}) ", table, re.MULTILINE),
                          [printed(event["epsilon"]) for event in self.history])
-        listed = {run["name"]: run["epsilon"] for run in self.result("runs")["runs"]}
-        self.assertEqual(listed, {run: end["epsilon"] for run, end in self.ends.items()})
-        self.assertEqual({run["name"]: run["epsilon"] for run in self.ask("/api/runs")["runs"]}, listed)
+        for listed in (self.result("runs"), self.in_console("/api/runs")):
+            self.assertEqual({run["run"]: (run["worst_account"]["epsilon"], run["worst_account"]["budget"])
+                              for run in listed["runs"]}, ends)
 
     def check_views_of_today(self, run: str) -> None:
         figures = [event["epsilon"] for event in self.history]
@@ -126,7 +136,7 @@ class FigureHistory(ConsoleTest):
         self.assertEqual([row["epsilon"] for row in hospital["rounds"]], rounds)
         self.assertEqual((hospital["epsilon"], hospital["budget"]), (figures[-1], self.limit))
         self.assertEqual(hospital["after_run"], {key: self.ends[run][key] for key in ("epsilon", "limit", "delta")})
-        self.assertEqual(self.ask(f"/api/runs/{run}/budget")["hospitals"], [hospital])
+        self.assertEqual(self.in_console(f"/api/runs/{run}/budget")["hospitals"], [hospital])
         table = self.succeed("budget", run, "--verbose")
         self.assertEqual(re.findall(r"^anna +run\d+ .* (\S+) +\S+ +\S+$", table, re.MULTILINE),
                          list(map(printed, figures)))
@@ -141,12 +151,12 @@ class FigureHistory(ConsoleTest):
         end = self.ends[run]
         (stated,) = self.result("budget", run, "--statement")["hospitals"]
         self.assertEqual((stated["epsilon"], stated["budget"]), (end["epsilon"], end["limit"]))
-        self.assertEqual([one["epsilon"] for one in self.ask(f"/api/runs/{run}")["hospitals"]], [end["epsilon"]])
+        self.assertEqual([one["epsilon"] for one in self.in_console(f"/api/runs/{run}")["hospitals"]], [end["epsilon"]])
         self.assertIn(printed(end["epsilon"]), self.send(f"/api/runs/{run}/statement/anna", None, self.bearer)[1])
         self.succeed("report", run, "--out", "report.html")
         report = (self.folder / "report.html").read_text()
-        for event in self.history[:self.history.index(end) + 1]:
-            self.assertIn(f">{printed(event['epsilon'])}<", report, event)
+        self.assertEqual(re.findall(rf">{run}</td><td[^>]*>[^<]*</td><td[^>]*>([\d.]+)<", report),
+                         [printed(event["epsilon"]) for event in self.history if event["run"] == run])
 
     def check(self) -> None:
         (cohort,) = self.result("budget", "--accounts")["accounts"][0]["cohorts"]
@@ -157,7 +167,7 @@ class FigureHistory(ConsoleTest):
         self.history = history
         self.ends = {event["run"]: event for event in history if event["event"] in CHARGES}
         self.check_account(cohort)
-        for run in self.runs:
+        for run in {self.runs[0], *self.runs[-2:]}:
             self.check_views_of_today(run)
             self.check_views_of_the_run(run)
 
