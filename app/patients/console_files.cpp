@@ -1,5 +1,6 @@
 #include "app/patients/console_files.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "app/patients/withdrawal.hpp"
@@ -7,6 +8,7 @@
 #include "base/folder_entries.hpp"
 #include "federation/client/data/withdrawn_rows.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "federation/common/upload_marks.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -88,6 +90,19 @@ std::vector<std::filesystem::path> console_files_to_delete(
     if (file.filename().string().starts_with(arriving_upload)) paths.push_back(file);
   }
   return paths;
+}
+
+bool has_unmarked_uploads(const std::filesystem::path& folder) {
+  const auto may_be_upload = [](const std::filesystem::path& file) {
+    using std::filesystem::perms;
+    std::error_code unreadable;
+    const auto status = std::filesystem::symlink_status(file, unreadable);
+    return is_regular_file(status) &&
+           status.permissions() == (perms::owner_read | perms::owner_write) &&
+           !file.filename().string().starts_with('.') && file.extension() != ".account" &&
+           !is_there(federation::upload_mark_of(file));
+  };
+  return std::ranges::any_of(folder_entries(folder / upload_folder), may_be_upload);
 }
 
 }  // namespace hippocrypt::app

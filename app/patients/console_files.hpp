@@ -31,4 +31,8 @@ std::vector<std::filesystem::path> console_files_to_delete(
     const std::filesystem::path& folder, const WithdrawalScope& scope,
     const federation::WithdrawnPatients& withdrawn);
 
+/// Returns whether the console's folder may have uploads of a release that did not mark them. They
+/// cannot be told from the user's only copy of an export, so a withdrawal must not change them.
+bool has_unmarked_uploads(const std::filesystem::path& folder);
+
 }  // namespace hippocrypt::app

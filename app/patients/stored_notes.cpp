@@ -141,8 +141,10 @@ class Eraser {
       erased_.failures.push_back(consoles.error());
       return {};
     }
-    for (const auto& folder : *consoles)
+    for (const auto& folder : *consoles) {
       files_.insert_range(console_files_to_delete(folder, scope_, withdrawn_));
+      if (has_unmarked_uploads(folder)) erased_.unmarked_uploads.push_back(folder / upload_folder);
+    }
     return *consoles;
   }
 

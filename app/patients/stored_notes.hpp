@@ -13,6 +13,8 @@ struct Erasure {
   std::vector<std::filesystem::path> files = {};   ///< that were deleted
   std::vector<std::filesystem::path> copies = {};  ///< of notes, from which rows were removed
   std::vector<std::filesystem::path> uploads_without_ids = {};
+  /// Names the folders with files that are either the user's or uploads of an earlier release.
+  std::vector<std::filesystem::path> unmarked_uploads = {};
   std::size_t run_folders = 0, queues = 0;  ///< that were searched
   std::size_t review_cases = 0;
   /// Names the queues in which some cases name no patient.

@@ -3,6 +3,7 @@
 #include "app/settings/section_reader.hpp"
 #include "app/settings/sections.hpp"
 #include "base/file.hpp"
+#include "federation/common/upload_marks.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -56,8 +57,10 @@ Result<federation::HospitalConfig> read_hospital(
         "site.toml names them, and you give that file to 'join', 'preflight' or 'plan'");
   }
   if (needs_notes && reader.has("notes") && !is_there(config.notes)) {
-    reader.complain("notes", "there is no file or folder " + config.notes.string() +
-                                 "; give the hospital's notes, for example a CSV file");
+    const char* advice = federation::is_missing_upload(config.notes)
+                             ? federation::missing_upload_advice
+                             : "give the hospital's notes, for example a CSV file";
+    reader.complain("notes", "there is no file or folder " + config.notes.string() + "; " + advice);
   }
   HIPPOCRYPT_TRY_VOID(reader.finish());
   return config;

@@ -165,6 +165,10 @@ std::string outcome_text(const app::WithdrawalOutcome& outcome) {
       "No patient IDs were found in these uploads; delete those that hold notes of these patients "
       "in the console",
       path_texts(erased.uploads_without_ids));
+  text += list_sentence(
+      "These folders have files that are your own or were uploaded to release 0.6.0 or earlier, "
+      "and were not changed; delete those that hold notes of these patients",
+      path_texts(erased.unmarked_uploads));
   for (const Error& failure : erased.failures)
     text += app::wrap_text("Not done: " + failure.detail + '.');
   return text + app::wrap_text(
@@ -194,6 +198,7 @@ nlohmann::ordered_json outcome_json(const app::WithdrawalOutcome& outcome) {
           {"queues_not_found", path_texts(erased.queues_not_found)},
           {"queues_without_ids", path_texts(erased.queues_without_ids)},
           {"uploads_without_ids", path_texts(erased.uploads_without_ids)},
+          {"unmarked_uploads", path_texts(erased.unmarked_uploads)},
           {"failures", failures}};
 }
 

@@ -13,7 +13,7 @@
 #include "base/folder_entries.hpp"
 #include "base/random.hpp"
 #include "cli/console/files.hpp"
-#include "federation/client/data/note_copies.hpp"
+#include "federation/common/upload_marks.hpp"
 
 namespace hippocrypt::cli {
 namespace {

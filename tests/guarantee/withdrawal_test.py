@@ -163,6 +163,7 @@ class InTheConsole(WithdrawalTest, ConsoleTest):
         self.upload("others.csv", b"patient_id,text\nP18,Carcinoma of the lung.\n")
         self.upload("letter.txt", b"Dear colleague, thank you.")
         (self.work / "notes/own.csv").write_bytes(notes)
+        (self.work / "notes/own.csv").chmod(0o600)
         self.upload("own.csv", notes)
         desk, self.folder = self.folder, self.work
         WithdrawalTest.train(self, "first", "notes/one", "--hospital=anna", *PRIVATE)
@@ -171,7 +172,9 @@ class InTheConsole(WithdrawalTest, ConsoleTest):
         self.finish_job("table", notes={"path": "notes/one.csv", "patient": "none"})
         self.finish_job("evaluation")
         self.folder = desk
-        self.assertRegex(self.withdraw("P17"), r"No patient IDs were found in these uploads.*: \S*notes/letter.txt\.")
+        said = self.withdraw("P17")
+        self.assertIn("are your own or were uploaded to release 0.6.0", said)
+        self.assertRegex(said, r"No patient IDs were found in these uploads.*: \S*notes/letter.txt\.")
         self.assertEqual([job["job"] for job in self.ask("/api/jobs")["jobs"]], ["table-2"])
         self.assertEqual([file.name for file in self.work.rglob("*.csv") if b"P17," in file.read_bytes()], ["own.csv"])
         self.assertEqual((self.work / "notes/unread.csv").read_bytes(), kept)

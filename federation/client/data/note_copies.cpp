@@ -7,6 +7,7 @@
 #include "base/folder_entries.hpp"
 #include "federation/client/data/withdrawn_rows.hpp"
 #include "federation/common/hospital_files.hpp"
+#include "federation/common/upload_marks.hpp"
 #include "task/notes/note_file.hpp"
 #include "task/notes/reading/field_names.hpp"
 
@@ -48,11 +49,6 @@ std::optional<bool> holds_withdrawn_notes(const std::filesystem::path& file,
 
 }  // namespace
 
-std::filesystem::path upload_mark_of(const std::filesystem::path& file) {
-  const std::filesystem::path folder = std::filesystem::absolute(file).parent_path();
-  return folder.parent_path() / ".uploads" / folder.filename() / file.filename();
-}
-
 bool is_note_copy(const std::filesystem::path& file) {
   if (file.parent_path().filename() == note_copies_folder) return file.extension() == ".jsonl";
   return file.has_filename() && is_there(upload_mark_of(file));
@@ -85,12 +81,8 @@ Result<CopyChange> erase_from_copy(const std::filesystem::path& file,
 
 Status check_uploads_exist(const HospitalConfig& hospital) {
   for (const std::filesystem::path& file : files_with_patients(hospital)) {
-    if (is_there(file) || !is_there(upload_mark_of(file).parent_path())) continue;
-    return Error{Errc::not_found,
-                 "the upload " + file.string() +
-                     " does not exist, perhaps because a withdrawal has deleted it; upload the "
-                     "notes under this name again, without patients who have withdrawn, or end a "
-                     "stopped run with `hippocrypt finish`"};
+    if (is_missing_upload(file))
+      return Error{Errc::not_found, file.string() + " does not exist; " + missing_upload_advice};
   }
   return {};
 }

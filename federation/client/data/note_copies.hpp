@@ -15,9 +15,6 @@ namespace hippocrypt::federation {
 /// Names the folder of the Python module's copies, which is in a folder of runs.
 inline constexpr const char* note_copies_folder = ".notes";
 
-/// Returns the empty file that tells an upload from a file of the user's in the same folder.
-std::filesystem::path upload_mark_of(const std::filesystem::path& file);
-
 bool is_note_copy(const std::filesystem::path& file);
 
 /// Returns those of the hospital's notes, label file and held-out files that are such copies.
