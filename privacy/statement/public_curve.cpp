@@ -10,8 +10,8 @@
 namespace hippocrypt::privacy {
 namespace {
 
-/// Each point composes the steps before it, and every party draws the curve when a run ends.
-constexpr std::uint32_t most_curve_points = 16;
+/// A chart cannot tell more points apart.
+constexpr std::uint32_t most_curve_points = 300;
 
 std::vector<std::uint32_t> rounds_to_draw(std::uint32_t rounds) {
   const std::uint32_t stride = 1 + rounds / (most_curve_points + 1);

@@ -16,8 +16,8 @@ struct RoundEpsilon {
 };
 
 /// Returns what the training of `run` alone has cost a hospital that took part in all its `rounds`.
-/// Of many rounds it returns the first, the last, and some evenly between them. It is empty for a
-/// run without noise or without a bound.
+/// Of very many rounds it returns the first, the last, and some evenly between them. It is empty
+/// for a run without noise or without a bound.
 std::vector<RoundEpsilon> public_curve(const StatedRun& run, std::uint32_t rounds,
                                        std::uint32_t steps_per_round);
 

@@ -28,11 +28,14 @@ SharedResult large_study(std::size_t fields, double count) {
   task::TaskConfig& task = result.record.task;
   task.type = "classification";
   for (std::size_t i = 0; i < fields; ++i) task.fields.push_back(fmt::format("field{}", i));
+  std::vector<std::string>& names = task.names.edit();
   for (std::size_t i = 0; i < many_labels; ++i) {
     const std::string value = fmt::format("value {} of the list", i);
     task.labels.push_back(fields == 0 ? value
                                       : task.fields[i * fields / many_labels] + '=' + value);
     task.label_names.push_back(value);
+    names.push_back(task.labels.back() + ": " + value);
+    names.push_back(fmt::format("{}: synonym {}", task.labels.back(), i));
   }
   privacy::StatedRun run{"study", "patient", "dataset", 1, 10, 1e-5};
   run.bound = privacy::RunBound{1, {{10.0, rounds + 4}}};
@@ -80,8 +83,9 @@ TEST(ResultPageTest, OpensWithResultAndChartAndLeavesAllListsToItsAppendix) {
     EXPECT_EQ(page.find("<h2>"), chart);
     for (const char* entry : {"value 7 of the list", "value 533 of the list", "hospital-91"})
       EXPECT_GT(page.find(entry), page.find("<h2>Appendix</h2>")) << entry;
-    const std::size_t label = page.find("value 7 of the list");
+    const std::size_t label = page.find("value 7 of the list: synonym 7");
     EXPECT_NE(label, std::string::npos);
+    EXPECT_EQ(label, page.find("value 7 of the list")) << fields;
     EXPECT_EQ(label, page.rfind("value 7 of the list")) << fields;
     EXPECT_THAT(page, HasSubstr("after round 200. The model&#39;s epsilon is higher, because"));
   }

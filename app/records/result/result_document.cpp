@@ -8,6 +8,7 @@
 #include <span>
 
 #include "app/records/result/count_views.hpp"
+#include "app/records/result/public_text_section.hpp"
 #include "app/records/result/usage_passages.hpp"
 #include "app/settings/suggest.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -29,47 +30,6 @@ std::string task_words(const task::TaskConfig& task) {
   constexpr std::size_t most_bytes = 160;
   const std::string description = type_of(task).description(task);
   return description.size() <= most_bytes ? description : task.type;
-}
-
-/// Returns the label, followed by its name unless that only repeats its value.
-std::string named_label(const task::TaskConfig& task, std::size_t index) {
-  const std::string& label = task.labels[index];
-  const std::string& name = task::label_name(task, index);
-  if (name == label || label.ends_with('=' + name)) return label;
-  return fmt::format("{} ({})", label, name);
-}
-
-/// Returns the public text with each label beside its name, and without labels that a table has.
-std::vector<task::PublicList> lists_to_show(const task::TaskConfig& task, bool has_label_table) {
-  std::vector<task::PublicList> lists;
-  for (task::PublicList& list : public_lists(task)) {
-    const std::string_view key = list.key;
-    if (key == "label_names" || (key == "labels" && has_label_table)) continue;
-    if (key == "labels") {
-      for (std::size_t i = 0; i < list.texts.size(); ++i) list.texts[i] = named_label(task, i);
-    }
-    lists.push_back(std::move(list));
-  }
-  return lists;
-}
-
-Passage public_text_section(const task::TaskConfig& task, bool has_label_table) {
-  constexpr std::size_t most_listed = 1000;  // A list of terms may have megabytes.
-  Passage section{
-      "Text in this model",
-      {fmt::format("The model holds {} as it was written, without any noise.",
-                   has_label_table ? "this text, and each label above," : "this text")}};
-  for (const auto& [key, entry, texts] : lists_to_show(task, has_label_table)) {
-    const auto listed = std::span{texts}.first(std::min(texts.size(), most_listed));
-    std::string item = fmt::format("task.{}: {}", key, fmt::join(listed, "; "));
-    std::ranges::replace(item, '\n', ' ');
-    if (listed.size() < texts.size()) {
-      item += fmt::format("; and {} more, which {} lists", texts.size() - listed.size(),
-                          federation::adapter_record_file);
-    }
-    section.items.push_back(std::move(item));
-  }
-  return section;
 }
 
 Passage measures_section(const federation::EvaluationResult& result) {
@@ -106,7 +66,7 @@ Passage fields_section(const federation::EvaluationResult& result,
   return section;
 }
 
-Passage label_counts_section(const task::TaskConfig& task,
+Passage label_counts_section(const task::TaskConfig& task, std::span<const std::string> labels,
                              const federation::EvaluationResult& result,
                              const federation::EvaluatedRound& last) {
   const task::NoisyCounts counts = result.counts_of(last);
@@ -124,7 +84,7 @@ Passage label_counts_section(const task::TaskConfig& task,
   section.table.push_back(std::move(header));
   const auto scores = result.label_scores_of(last);
   for (std::size_t label = 0; label < scores.size(); ++label) {
-    std::vector<std::string> row{named_label(task, label), result.score_text(scores[label])};
+    std::vector<std::string> row{labels[label], result.score_text(scores[label])};
     for (const double count : counts.sums.subspan(label * columns, columns))
       row.push_back(std::to_string(std::llround(count)));
     section.table.push_back(std::move(row));
@@ -195,6 +155,7 @@ Passage model_section(const SharedResult& result) {
 std::vector<Passage> detail_sections(const SharedResult& result) {
   const task::TaskConfig& task = result.record.task;
   std::vector<Passage> sections;
+  const NamedLabels named = named_labels(task);
   bool has_label_table = false;
   if (result.evaluation && is_count(result)) {
     sections.push_back(count_passage(*result.evaluation));
@@ -204,11 +165,13 @@ std::vector<Passage> detail_sections(const SharedResult& result) {
     const federation::EvaluatedRound* last = evaluation.after();
     has_label_table =
         last != nullptr && !task.labels.empty() && task.labels.size() == evaluation.layout.labels;
-    if (has_label_table) sections.push_back(label_counts_section(task, evaluation, *last));
+    if (has_label_table)
+      sections.push_back(label_counts_section(task, named.labels, evaluation, *last));
     if (last != nullptr && !evaluation.layout.fields.empty())
       sections.push_back(fields_section(evaluation, *last));
   }
-  if (!public_lists(task).empty()) sections.push_back(public_text_section(task, has_label_table));
+  if (!public_lists(task).empty())
+    sections.push_back(public_text_section(task, named, has_label_table));
   return sections;
 }
 
