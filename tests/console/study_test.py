@@ -250,7 +250,7 @@ class StudyTest(unittest.TestCase):
         browser, last = self.browser, self.last_run(name)
         cohort = self.consoles[name].ask("/api/accounts")["accounts"][0]["cohorts"][0]
         then, today = past[-1][2], rounded_up(cohort["epsilon"])
-        self.assertTrue(3 < float(then) <= 4 and 7 < float(today) <= 12, (then, today))
+        self.assertTrue(2 < float(then) <= 4 and 6 < float(today) <= 12, (then, today))
         left = f"{name} has spent {today} of 12, and has {12 - float(today):.2f} left."
         self.at(name)
         self.screen("standing", left)

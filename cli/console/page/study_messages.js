@@ -9,19 +9,20 @@ const controls = [
   [/--allow-overlap/g, "the tick box for an overlap"],
   [/Give --activated/g, "Tick “activated LoRA” in a new study"],
   [/Leave out --activated/g, "Do not tick “activated LoRA” in a new study"],
+  [/--set ([\w.]+)=(\w+)/g, "the setting $1 = $2"],
   [/`hippocrypt study accept`/g, "“Review the aggregator's settings”"]];
 
 export const withControls = (sentence) => controls.reduce((text, [flag, words]) => text.replace(flag, words), sentence);
 export const inPageWords = (sentence) => withLabels(withControls(sentence), document.getElementById("page"));
 
-const withCode = (text) => text.split("`").map((piece, i) => (i % 2 === 1 ? element("code", {}, piece) : piece));
+const withCode = (text) => inPageWords(text).split("`").map((piece, i) => (i % 2 === 1 ? element("code", {}, piece) : piece));
 
 /** Matches the start of a line that is an item of a list. All other line breaks only wrap the text. */
 const itemStart = /^(- | +)/;
 
 function proseView(text) {
   const blocks = [];
-  for (const line of inPageWords(text).split("\n").filter((one) => one.trim())) {
+  for (const line of text.split("\n").filter((one) => one.trim())) {
     const isItem = itemStart.test(line);
     if (blocks.at(-1)?.isItem !== isItem) blocks.push({ isItem, lines: [] });
     blocks.at(-1).lines.push(line.replace(itemStart, ""));
