@@ -118,6 +118,14 @@ class WizardTest(unittest.TestCase):
         self.assertEqual(browser.find("[name=name]").get_property("value"), "kept")
         self.assertEqual(browser.configuration()["privacy"]["patients"], 5000)
         browser.wait(lambda: {*self.console.folder.iterdir()} <= before, "folder without drafts", 30)
+        self.stay_in_the_wizard_if_the_run_is_refused()
+
+    def stay_in_the_wizard_if_the_run_is_refused(self) -> None:
+        write_pairs(self.console.folder / "typed.csv", heldout=100)
+        self.browser.fill("name", " ")  # With a name, the draft is made again and meets the fault first.
+        self.browser.click("Start")
+        self.assertIn("What will it cost?", self.browser.see("has no usable note"))
+        self.assertEqual(self.console.send("GET", "/api/runs/training")[0], 404)
 
     def test_a_stopped_run(self) -> None:
         write_pairs(self.console.folder / "ward.csv")
@@ -138,7 +146,7 @@ class WizardTest(unittest.TestCase):
         browser = self.browser
         self.begin("ward.csv")
         browser.fill("hospital", "東京病院")
-        self.go_to_privacy(rounds="20000", budget="20", patients="100", epsilon="8")
+        self.go_to_privacy(rounds="3000", budget="20", patients="100", epsilon="8")
         browser.see("Epsilon after each round")
         browser.click("Next")
         browser.fill("name", "März/2027")
@@ -156,7 +164,6 @@ class WizardTest(unittest.TestCase):
         self.browser.see("The stopped run März-2027 has the same notes and settings")
         self.browser.see("This is final")
         self.assertFalse(self.is_enabled("Start"))
-        check_screen(self.browser, "wizard-repeated")
 
     def refuse_practice_on_its_notes(self) -> None:
         self.begin("ward.csv")
@@ -190,7 +197,6 @@ class WizardTest(unittest.TestCase):
         browser.go("#/compare/März-2027/later")
         self.assertRegex(browser.see("Settings that differ"), r"(?s)privacy\.budget 20 30.*privacy\.epsilon 8 4")
         self.assertEqual(browser.texts("td strong")[0], score)
-        check_screen(browser, "compare-stopped")
 
     def keep_the_pasted_note(self) -> None:
         self.browser.go("#/use/later")

@@ -2,7 +2,7 @@
 // ended.
 
 import { accountText, benefitAnswer, costAnswer, nextAnswer, ownModelView, progressAnswer } from "./answers.js";
-import { action, badge, busy, confirmed, duration, element, fold, hint, link, moment, named, newTab, number, part, problem, row, table, warning } from "./elements.js";
+import { action, badge, busy, confirmed, duration, element, fold, formWarning, hint, link, moment, named, newTab, number, part, problem, row, table } from "./elements.js";
 import { inFormWords } from "./form_words.js";
 import { Report } from "./run_report.js";
 import { get, remove, runPath } from "./server.js";
@@ -92,7 +92,7 @@ export function showRun(content, run) {
     status.draw([state.status, extent(state)], () => [badge(state.status), element("span", { class: "soft" }, ` ${extent(state)}`)]);
     failure.draw([state.failure, state.status], () => explain(state));
     if (!state.hospitals) return end.draw([state.status, "without a record"], () => state.status === "failed" && waysBack());
-    warnings.draw([...state.warnings, ...state.privacy_warnings], (all) => all.map(warning));
+    warnings.draw([...state.warnings, ...state.privacy_warnings], (all) => all.map((text) => formWarning(text)));
     benefit.draw(state, state.status === "finished" ? benefitAnswer : progressAnswer);
     cost.draw([state.hospitals, state.privacy_headline, state.study_result, state.status, state.charged_nothing], () => costAnswer(state));
     next.draw([state.status, state.adapter, state.task, state.may_leave_text], () => nextAnswer(state, failures));

@@ -24,8 +24,9 @@ function inputFor(key, rule, value, changed) {
 function unknownSetting(key, isAsked, known) {
   if (isAsked) return `${key} has a field of its own; empty this box.`;
   const beginning = key.split(".").at(-1).slice(0, 5);
-  const similar = known.filter((one) => one.split(".")[1].startsWith(beginning)).slice(0, 3);
-  return `There is no setting ${key}; choose one from the list${similar.length > 0 ? `, such as ${similar.join(" or ")}` : ""}, or empty this box.`;
+  const similar = known.filter((one) => one.split(".")[1].startsWith(beginning));
+  const likeliest = similar.find((one) => key.startsWith(one.split(".")[0])) ?? similar[0];
+  return `There is no setting ${key}; choose one from the list${likeliest ? `, such as ${likeliest}` : ""}, or empty this box.`;
 }
 
 const mistypedBox = (part) => part.querySelector("input[list=settings]:invalid");
