@@ -54,9 +54,9 @@ class ReleasedTest(SampleTest):
     def test_thresholds_for_values_and_blanks_together_are_set_again_once(self) -> None:
         self.copy_sample("10c0b9bb")
         classify = ("classify", "new.csv", "--run=fields", "--accuracy=0.9")
-        settings = (self.folder / "runs/fields/config.toml").rename(self.folder / "moved.toml")
+        notes = (self.folder / "reports.csv.gz").rename(self.folder / "moved.csv.gz")
         self.assertIn("set them with `eval classification", self.refusal(*classify))
-        settings.rename(self.folder / "runs/fields/config.toml")
+        notes.rename(self.folder / "reports.csv.gz")
         said = " ".join(self.start(*classify).communicate()[1].split())
         self.assertIn("for filled cells and blanks together, so they are now set again", said)
         self.assertNotIn("earlier release", self.start(*classify).communicate()[1])

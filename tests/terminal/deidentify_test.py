@@ -51,7 +51,9 @@ class DeidentifyTest(ProgramTest):
         self.assertEqual({share["value"] for share in alone.values()}, {1})
         printed = self.start("plan", "run.toml", "--set=privacy.deidentify=true").communicate()
         self.assertIn("25 notes do not seem to be in English", "".join(printed))
-        self.assertIn("marked.jsonl:1: this note does not seem to be in English, so privacy.deidentify",
+        with (self.folder / "marked.jsonl").open("a") as notes:
+            print(json.dumps(annotated(26) | {"text": annotated(26)["text"] * 2}), file=notes)
+        self.assertIn("marked.jsonl:26: this note does not seem to be in English, so privacy.deidentify",
                       self.refusal("train", "run.toml", "--set=privacy.deidentify=true"))
 
     def test_a_model_from_elsewhere_scores_every_word(self) -> None:

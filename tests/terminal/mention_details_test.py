@@ -70,9 +70,9 @@ class MentionDetailsTest(ProgramTest):
                                        for i, (text, kind, value) in enumerate(CASES * 6)])
             self.succeed("train", "run.toml", f"--set=run.name={name}", f"--set=task.assertions={taught}")
         self.rows = self.extract(*DETAILS)
-        for check in (self.check_table, self.check_suggestions, self.check_service, self.check_console,
-                      self.check_added_column, self.check_counts, self.check_nightly_job, self.check_python,
-                      self.check_replaced_base):
+        for check in (self.check_table, self.check_replaced_base, self.check_suggestions, self.check_service,
+                      self.check_console, self.check_added_column, self.check_counts, self.check_nightly_job,
+                      self.check_python):
             with self.subTest(check.__name__):
                 check()
 
@@ -90,6 +90,7 @@ class MentionDetailsTest(ProgramTest):
         """--model lets the first model use another base model, but not the second."""
         shutil.copy(SOURCE / "data/model/tokenizer.json", self.folder / "encoder")
         self.assertRegex(self.refusal("extract", "plain.jsonl", *DETAILS, "--model=encoder"), "judge.*; restore")
+        shutil.copy(SOURCE / "data/encoder/tokenizer.json", self.folder / "encoder")
 
     def check_suggestions(self) -> None:
         self.succeed("extract", "plain.jsonl", *DETAILS, "--format=brat", "-o", "brat")
