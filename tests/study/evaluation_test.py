@@ -50,7 +50,8 @@ class EvaluationTest(FrontEndTest):
         self.assertAlmostEqual(self.simulate(*scoring)["epsilon"], planned)
         self.assertGreater(planned, trained + 0.2)
         self.assertAlmostEqual(self.account()["epsilon"], planned)
-        self.assertIn("cannot prove", self.succeed("budget", "study", "--statement"))
+        self.assertIn("cannot prove", self.succeed("budget", "study-3", "--statement"))
+        self.assertNotRegex(self.succeed("budget", "study", "--statement"), "cannot prove|spent on . evaluation")
 
     def test_training_comes_first_where_both_add_up(self) -> None:
         self.give_a_split_column()
