@@ -17,10 +17,29 @@ namespace {
 /// Up to so many steps are charged one by one, as a run does, so that the figures agree to the bit.
 constexpr std::uint64_t most_single_steps = 256;
 
-/// Rows that count already, in a ledger that charges for nobody.
+/// Returns whether an account could not tell two rows from one with the steps of both.
+bool charge_alike(const privacy::LedgerEntry& first, const privacy::LedgerEntry& second) {
+  const auto accounted = [](const privacy::LedgerEntry& entry) {
+    return std::tie(entry.run, entry.dataset, entry.unit, entry.relation, entry.mechanism,
+                    entry.sampling_rate, entry.noise_multiplier, entry.delta,
+                    entry.overflow_probability, entry.split, entry.sharing, entry.cohorts);
+  };
+  return is_dp_sgd(first) && accounted(first) == accounted(second) &&
+         first.steps + second.steps <= privacy::max_ledger_steps;
+}
+
+/// Rows that count already, in a ledger that charges for nobody. A run's steps become one row.
 Result<privacy::Ledger> ledger_with(std::span<const privacy::LedgerRow> rows) {
+  std::vector<privacy::LedgerEntry> entries;
+  for (const privacy::LedgerRow& row : rows) {
+    if (!entries.empty() && charge_alike(entries.back(), row.entry)) {
+      entries.back().steps += row.entry.steps;
+    } else {
+      entries.push_back(row.entry);
+    }
+  }
   HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::in_memory());
-  for (const auto& row : rows) HIPPOCRYPT_TRY_VOID(ledger.charge(row.entry));
+  HIPPOCRYPT_TRY_VOID(ledger.charge_all(entries));
   return ledger;
 }
 

@@ -115,7 +115,7 @@ class BudgetEvent:
     hospital: str
     event: str  #: "round", "evaluation", "overlap" or "limit"
     run: str
-    round: int
+    round: int  #: of an evaluation: the round that follows it
     epsilon: float
     delta: float
     limit: float  #: of that time; infinite if there was none, or none is on record

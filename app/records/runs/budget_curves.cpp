@@ -41,7 +41,20 @@ std::vector<privacy::LedgerRow> planned_rows(const federation::RunRecord& record
   return rows;
 }
 
-EpsilonCurve curve_of(const HospitalBudget& budget) {
+/// Of many runs, a plot marks only where `run` begins and ends.
+std::vector<RunBoundary> few_boundaries(std::vector<RunBoundary> all, std::string before,
+                                        const std::string& run) {
+  constexpr std::size_t most_boundaries = 6;
+  if (all.size() <= most_boundaries) return all;
+  std::vector<RunBoundary> kept;
+  for (const RunBoundary& boundary : all) {
+    if (boundary.run == run || before == run) kept.push_back(boundary);
+    before = boundary.run;
+  }
+  return kept;
+}
+
+EpsilonCurve curve_of(const HospitalBudget& budget, const std::string& run) {
   const privacy::BudgetReport& report = budget.report;
   EpsilonCurve curve;
   curve.hospital = budget.subject();
@@ -62,7 +75,9 @@ EpsilonCurve curve_of(const HospitalBudget& budget) {
     if (report.collusion) set_point(curve.collusion, row.collusion_epsilon);
     last = &row;
   }
-  if (last != nullptr && report.history.back().id != last->id)
+  if (last == nullptr) return curve;
+  curve.boundaries = few_boundaries(std::move(curve.boundaries), report.rows.front().run, run);
+  if (report.history.back().id != last->id)
     curve.after_rounds = EpsilonBounds{report.spent.epsilon, report.spent.rdp.epsilon};
   return curve;
 }
@@ -76,7 +91,7 @@ EpsilonPlot budget_plot(const federation::RunRecord& record,
   std::string unit = "patient";
   std::set<double> deltas;
   for (const HospitalBudget& budget : budgets) {
-    plot.curves.push_back(curve_of(budget));
+    plot.curves.push_back(curve_of(budget, record.run));
     if (!budget.report.rows.empty()) unit = to_string(budget.report.unit);
     for (const privacy::BudgetReportRow& event : budget.report.history) deltas.insert(event.delta);
   }
