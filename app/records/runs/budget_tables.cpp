@@ -35,7 +35,9 @@ std::string later_runs_remark(const std::string& run, const privacy::BudgetRepor
   };
   if (report.today) return "later runs have left this account with " + spent(*report.today);
   const privacy::BudgetReportRow* own = report.after_run(run);
-  if (own == nullptr || own->id == report.history.back().id) return {};
+  if (report.history.empty() || own == &report.history.back()) return {};
+  if (own == nullptr)
+    return "this run has charged nothing, so these figures are those of other runs";
   return "these figures include later runs; this run left the account with " + spent(*own);
 }
 
