@@ -251,7 +251,7 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   HIPPOCRYPT_TRY(const Draft draft, draft_config(study, user, none));
   const Document& document = draft.document;
   HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
-  HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config));
+  HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config, true));
   SystemRandom random;
   HIPPOCRYPT_TRY(const auto authority,
                  net::Authority::create(folder.authority(), study.name, study.days, now, random));
@@ -274,7 +274,7 @@ Result<Invited> update_study(const CoordinatorFolder& folder, const StudyChange&
   HIPPOCRYPT_TRY_VOID(check_run_is_new(site, config));
   // Approving and revoking change no setting, and must work whatever the settings are.
   if (!change.overrides.empty() || !change.hospitals.empty())
-    HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config));
+    HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config, false));
   auto changes = changed_settings(before, shared_settings(next.root()));
   HIPPOCRYPT_TRY(auto start, choose_start(site.aggregator.runs, config, change.from_adapter,
                                           invitation, changes));

@@ -36,13 +36,15 @@ std::string epsilon_words(double epsilon) {
 
 }  // namespace
 
-Status check_run_fits_limits(const federation::FederationConfig& config) {
+Status check_run_fits_limits(const federation::FederationConfig& config, bool is_first_run) {
   const privacy::Statement run = planned_statement(config);
   if (!run.epsilon) return {};  // Loading the settings refuses a limit on a run without noise.
   for (const federation::HospitalConfig& hospital : config.hospitals) {
-    if (const double limit = config.budget_of(hospital); *run.epsilon > limit + stated_precision) {
+    const double budget = config.budget_of(hospital);
+    const bool is_known = is_first_run || !config.has_default_budget(hospital);
+    if (is_known && *run.epsilon > budget + stated_precision) {
       return exceeded_limit(config, hospital.name, hospital.budget > 0, "budget",
-                            epsilon_words(*run.epsilon), limit);
+                            epsilon_words(*run.epsilon), budget);
     }
     const double limit = config.collusion_budget_of(hospital);
     if (run.collusion && run.collusion->epsilon > limit + stated_precision) {

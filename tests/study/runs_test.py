@@ -123,9 +123,11 @@ class RunsTest(StudyTest):
         create = ("study", "create", "heart", "--aggregator=localhost", "--hospital", *HOSPITALS, *SMALL, *self.task,
                   *self.sampling)
         self.refuses("centre", "epsilon 3, which exceeds the limit of 2.9 in privacy.budget", *create, "--budget=2.9")
-        self.create("--budget=3")
+        self.refuses("centre", "lower evaluation.epsilon", *create, "--set=evaluation.epsilon=4")
+        self.create()
+        self.at("centre", "study", "update", "--epsilon=1")  # The accounts' limits may cover the evaluation.
+        self.at("centre", "study", "update", "--epsilon=3", "--budget=3")
         for setting, cause in (("privacy.epsilon=4", "epsilon 4, .*lower privacy.epsilon"),
-                               ("evaluation.epsilon=4", "lower evaluation.epsilon"),
                                ("hospital.riverside.budget=2", "limit of 2 in hospital.riverside.budget")):
             self.refuses("centre", cause, "study", "update", "--set", setting)
         self.refuses("centre", "collude, which exceeds the limit of 3 in privacy.collusion_budget",
