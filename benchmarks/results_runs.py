@@ -64,8 +64,8 @@ class Trial:
             return self.run_blind(files)
         run = self.program.train("simulate" if len(files) > 1 else "train", self.config)
         figures = cost_of(run.process) | self.score_run(run.folder)
-        if private := run.process.result().get("evaluation"):
-            after = private["after"]
+        private = run.process.result().get("evaluation")
+        if private and (after := private["after"]):
             figures |= {"private F1": 100 * after["value"], "±": 50 * (after["high"] - after["low"])}
         return figures
 

@@ -35,7 +35,12 @@ std::string public_chart(const std::vector<privacy::RoundEpsilon>& curve,
 std::string epsilon_section(const SharedResult& result) {
   const std::string claim = html_paragraph(headline(result.statement));
   const std::vector<privacy::RoundEpsilon> curve = curve_of_result(result);
-  if (curve.empty()) return html_section("Epsilon", claim);
+  if (curve.empty()) {
+    const char* reason = result.rounds == 0 ? "this run has held no round of training"
+                                            : "this run's settings give no epsilon for its rounds";
+    return html_section(
+        "Epsilon", claim + html_paragraph(fmt::format("There is no chart, because {}.", reason)));
+  }
   return html_section("Epsilon by round",
                       public_chart(curve, result.statement) + claim +
                           html_paragraph(curve_explanation(curve.back(), result.statement)));
