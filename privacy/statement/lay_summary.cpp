@@ -36,8 +36,7 @@ std::string charge_sentence(const std::string& hospital, bool has_trained, bool 
   }
   const char* purpose = has_scored ? "train and evaluate a model" : "train a model";
   if (!has_trained) purpose = "evaluate a model or count patients, but not to train";
-  return fmt::format("In this run, the hospital {} has used its clinical notes to {}.", hospital,
-                     purpose);
+  return fmt::format("In this run, the hospital {} has used its notes to {}.", hospital, purpose);
 }
 
 }  // namespace hippocrypt::privacy

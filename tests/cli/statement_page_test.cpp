@@ -28,7 +28,7 @@ TEST(StatementPage, ShowsNoFigureOfAnAccountThatTheRunHasNotCharged) {
   const std::string page = statement_page(statement, "ward").value();
   for (const char* part : {"has charged nothing to the hospital ward", "Its answer.", "Signature"})
     EXPECT_THAT(page, testing::HasSubstr(part));
-  for (const char* part : {"8.2978", "has used its clinical notes"})
+  for (const char* part : {"8.2978", "has used its notes"})
     EXPECT_THAT(page, testing::Not(testing::HasSubstr(part)));
 }
 
