@@ -263,7 +263,8 @@ class StudyTest(unittest.TestCase):
         history = self.read_the_history(name)
         self.assertEqual(history[:len(past)], past)
         self.assertEqual([history[-1][0], *history[-1][2:4]], [last, today, "12"])
-        self.assertIn("Evaluation after round 2", [row[1] for row in history])
+        self.assertEqual([row[1] for row in history[-2:]], ["Round 2", "Evaluation"])
+        self.assertIn("changed the limit from 6 to 12", history[len(past)][1])
         self.assertEqual([[row[1], *row[3:5]] for row in self.rows("table[aria-label=Accounts]")],
                          [[first, then, "6"], [last, today, "12"]])
         self.screen("budget", left)

@@ -91,7 +91,7 @@ async function runView(run, { chart, by_settings: planned, hospitals = planned.h
     planned ? await modelStatement(run) : [whatIf(run), statementView(run, hospitals.map((one) => one.name))]];
 }
 
-const hasBudget = (run) => (run.worst_account ? run.worst_account.epsilon !== 0 : run.rounds_planned > 0);
+const hasCharged = (run) => (run.worst_account ? run.worst_account.epsilon !== 0 : run.rounds_planned > 0);
 
 /** Choosing another run redraws only what belongs to the run, so that the list keeps the focus. */
 export async function showBudget(content, wanted) {
@@ -121,13 +121,14 @@ export async function showBudget(content, wanted) {
     fill(top, standing);
     fill(place, view);
   };
-  const names = (await get("/api/runs")).runs.filter((run) => hasBudget(run) || run.run === wanted).map(({ run }) => run).reverse();
-  if (!wanted && names.length === 0) {
+  const runs = (await get("/api/runs")).runs.filter((run) => run.worst_account || run.rounds_planned > 0).reverse();
+  const first = wanted || runs.find(hasCharged)?.run;
+  if (!first) {
     fill(place, paragraph("No run in this folder has charged a ledger on this machine yet. Each round spends a part of its hospitals' budgets."));
     fill(top, standingView(await accounts, null));
     return;
   }
-  const first = wanted || names[0];
+  const names = runs.map(({ run }) => run);
   fill(choice, field("Training run", select("run", names.includes(first) ? names : [first, ...names], first, (run) => {
     history.replaceState(null, "", pageOf("budget", run));
     show(run);

@@ -18,10 +18,10 @@ const limitOf = (one) => String(one.limit ?? "none on record");
 
 const note = (text) => element("p", { class: "note user-text" }, text);
 
-function eventText({ event, round, reason }) {
-  if (event === "round") return `Round ${round}`;
-  if (event === "evaluation") return round > 0 ? `Evaluation after round ${round}` : "Evaluation";
-  return `${event === "limit" ? "New limit" : "Overlap"}: ${reason}`;
+function eventText({ event, round, phase, reason }) {
+  if (event === "round") return phase === "gradients" ? `Round ${round}` : `Round ${round} (${phase})`;
+  if (event === "evaluation") return "Evaluation";
+  return reason[0].toUpperCase() + reason.slice(1);
 }
 
 /** Builds the table only when it is opened, because years of runs have thousands of rounds. */

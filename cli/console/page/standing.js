@@ -4,7 +4,7 @@ import { duration, element, hint, ifAllCollude, paragraph } from "./elements.js"
 
 const mostNamed = 4;
 
-const answerCard = (title, figure, css, ...children) => element("section", { class: "card user-text" },
+const answerCard = (title, figure, css, ...children) => element("div", { class: "card user-text" },
   element("h2", {}, title), element("p", { class: `figure ${css}` }, figure), children);
 const namesOf = (hospitals) => (hospitals.length > mostNamed ? `${hospitals.length} hospitals` : hospitals.map(({ name }) => name).join(", "));
 
@@ -48,7 +48,7 @@ function roundsAnswer(attendance) {
   const { rounds_paid: paid, rounds_counted: counted } = sorted[0];
   const isWasted = attendance.some((one) => one.rounds_paid > one.rounds_counted);
   const groups = [...Map.groupBy(sorted, words)];
-  return answerCard("Which rounds counted?", paid === null ? `${counted} counted` : `${counted} of ${paid} paid`, isWasted ? "warn" : "",
+  return answerCard("How many rounds counted?", paid === null ? String(counted) : `${counted} of ${paid}`, isWasted ? "warn" : "",
     groups.map(([text, hospitals]) => paragraph(`${namesOf(hospitals)}${hospitals.length > 1 ? " each" : ""} ${text}.`)));
 }
 

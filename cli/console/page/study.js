@@ -44,7 +44,7 @@ function standing(known) {
     const own = all.accounts.filter(({ hospital }) => hospital === ownName);
     answers.draw([own, budget], () => standingView(own, budget));
   };
-  return [answers.place, polling(refresh, 1000)];
+  return [answers.place, polling(refresh, 500)];
 }
 
 /** A hospital's question is slow and is logged by the aggregator, so it is asked only when `known()` changes, or twice a minute. */
