@@ -40,7 +40,8 @@ std::pair<app::ChartSeries, app::ChartSeries> spending_and_limit(const NamedHist
 /// A limit that has changed is a line of its own, unless there are too many lines to tell apart.
 std::string history_chart(const std::vector<NamedHistory>& histories) {
   constexpr std::size_t most_with_limit_lines = 4;
-  app::LineChart chart{"Epsilon spent by round, with each limit", "round", "epsilon spent", {}};
+  app::LineChart chart{
+      "Epsilon spent by round, with each limit", "rounds so far", "epsilon spent", {}};
   chart.from_zero = chart.is_wide = true;
   chart.level_name = "limit";
   for (const NamedHistory& history : histories) {

@@ -75,6 +75,7 @@ class StudyTest(unittest.TestCase):
         self.change_the_settings()
         self.read_the_result("second")
         self.compare_the_epsilons("st-anna", first, stopped, past)
+        self.name_the_slow()
         self.ask_what_if()
         self.renew_and_revoke("riverside")
 
@@ -275,6 +276,18 @@ class StudyTest(unittest.TestCase):
             self.assertEqual("has used its clinical notes" in browser.text(), run != stopped)
             self.assertEqual(self.focus(), "run")
             browser.driver.switch_to.active_element.send_keys(Keys.ARROW_DOWN)
+
+    def name_the_slow(self) -> None:
+        """Gives the page its figures directly, because a real deadline would depend on the machine's load."""
+        attendance = [{"name": name, "rounds_paid": 4, "rounds_counted": 4 - late, "late_rounds": late,
+                       "round_seconds": seconds}
+                      for name, late, seconds in (("a", 0, 20), ("b", 0, 25), ("late", 3, 22), ("slow", 0, 80))]
+        text = self.browser.driver.execute_async_script(
+            "const [attendance, done] = arguments;"
+            "import('/standing.js').then(({ standingView }) => done(standingView([], { attendance }).textContent))",
+            attendance)
+        self.assertIn("late paid for 4, of which 1 counted.", text)
+        self.assertRegex(text, r"slow\?late, slowlate missed the deadline of 3 rounds.*80 s at slow, and usually 22 s")
 
     def ask_what_if(self) -> None:
         browser = self.browser

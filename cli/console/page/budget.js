@@ -1,7 +1,7 @@
 // What is left, what a run's hospitals have spent, what would still fit, and the statement to sign.
 
 import { accountsView, historiesView } from "./budget_history.js";
-import { action, busy, button, element, field, fieldError, fill, hint, ifAllCollude, named, newTab, number, pageOf, paragraph, problem, row, select, table, textBox } from "./elements.js";
+import { action, busy, button, element, field, fieldError, fill, fold, hint, ifAllCollude, named, newTab, number, pageOf, paragraph, problem, row, select, table, textBox } from "./elements.js";
 import { picture } from "./picture.js";
 import { get, getText, runPath } from "./server.js";
 import { spentText, standingView, subjectOf } from "./standing.js";
@@ -75,9 +75,11 @@ function statementView(run, hospitals) {
 }
 
 /** A coordinator signs for no ledger, and reads the model's statement. */
-async function modelStatement(run) {
+async function modelStatement(run, { headline, may_leave_text: mayLeave }) {
   const { statement } = await get(runPath(run, "/statement"));
-  return [element("h2", {}, "The model's statement"), element("pre", { class: "plain-statement" }, statement)];
+  return [element("h2", {}, "The model's statement"), paragraph(headline), paragraph(mayLeave),
+    paragraph(newTab("The shareable report, with the statement in full", runPath(run, "/report?shareable"))),
+    fold("The statement as plain text", element("pre", { class: "plain-statement" }, statement))];
 }
 
 async function runView(run, { chart, by_settings: planned, hospitals = planned.hospitals, reported, privacy }) {
@@ -88,7 +90,7 @@ async function runView(run, { chart, by_settings: planned, hospitals = planned.h
     : [table(ledgerColumns, accounts.map(ledgerRow), attributes), hint("Epsilon adds up over all training runs on a cohort of patients. The statement below says what it means.")];
   const remarks = [...new Set(accounts.flatMap((one) => one.remarks))].map((text) => element("p", { class: "note" }, text));
   return [element("div", { class: "no-print run-budget" }, figures, remarks, picture(chart), historiesView(accounts)),
-    planned ? await modelStatement(run) : [whatIf(run), statementView(run, hospitals.map((one) => one.name))]];
+    planned ? await modelStatement(run, privacy) : [whatIf(run), statementView(run, hospitals.map((one) => one.name))]];
 }
 
 const hasCharged = (run) => (run.worst_account ? run.worst_account.epsilon !== 0 : run.rounds_planned > 0);

@@ -30,7 +30,7 @@ function historyView({ subject, history }) {
   const hasSeveralDeltas = history.some(({ delta }) => delta !== history[0].delta);
   const rows = () => history.map((one) => [named(one.run), element("span", { class: "user-text" }, eventText(one)),
     spentText(one) + (hasSeveralDeltas ? ` at delta ${one.delta}` : ""), limitOf(one), leftText(one.left)]);
-  const show = () => details.append(table(historyColumns, rows(), { class: "hospitals history", "aria-label": `Every round of ${subject}` }));
+  const show = () => details.append(table(historyColumns, rows(), { class: "history", "aria-label": `Every round of ${subject}` }));
   details.addEventListener("toggle", show, { once: true });
   return details;
 }
