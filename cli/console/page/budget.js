@@ -77,7 +77,7 @@ function statementView(run, hospitals) {
 /** A coordinator signs for no ledger, and reads the model's statement. */
 async function modelStatement(run, { headline, may_leave_text: mayLeave }) {
   const { statement } = await get(runPath(run, "/statement"));
-  return [element("h2", {}, "The model's statement"), paragraph(headline), paragraph(mayLeave),
+  return [element("h2", {}, "The model's statement"), paragraph(headline), paragraph("May this model leave the hospital? ", mayLeave),
     paragraph(newTab("The shareable report, with the statement in full", runPath(run, "/report?shareable"))),
     fold("The statement as plain text", element("pre", { class: "plain-statement" }, statement))];
 }

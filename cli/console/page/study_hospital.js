@@ -99,7 +99,7 @@ function participationState({ status, notices }) {
   if (status === "stopping") return paragraph(badge(status));
   if (!last) return paragraph(badge("starting"), " The hospital checks its files, and connects to the aggregator.");
   if (connectionCodes[last.code]) return paragraph(badge("connected"), " The hospital takes part in the run.");
-  return element("p", { class: "user-text" }, badge("not connected"), ` The hospital keeps trying: ${inPageWords(last.text)}`);
+  return element("p", { class: "user-text" }, badge("not connected"), ` ${inPageWords(last.text)}. The hospital keeps trying.`);
 }
 
 function joinButtons(role, send, failures) {
