@@ -142,8 +142,8 @@ class ApiTest(unittest.TestCase):
 
     def test_a_studys_result_is_shown_and_packed_but_no_other_file(self) -> None:
         config = next(self.console.folder.rglob("labels.toml"))
-        subprocess.run([PROGRAM, "simulate", config, "--set=run.name=scored", "--set=evaluation.epsilon=4"],
-                       cwd=self.console.folder, capture_output=True, check=True)
+        subprocess.run([PROGRAM, "simulate", config, "--set=run.name=scored", "--set=evaluation.epsilon=2000",
+                        "--set=privacy.budget=inf"], cwd=self.console.folder, capture_output=True, check=True)
         adapter = self.console.folder / "runs/scored/adapter"
         (adapter / "patients.csv").write_text("K1")
         stored = json.loads((adapter / "evaluation.json").read_text())

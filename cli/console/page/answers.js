@@ -105,9 +105,7 @@ function adapterActions(state, failures) {
   return [
     hasTask(state) ? row(link("Use the model", pageOf("use", run), main), link("Evaluate", pageOf("use", run, "evaluation")))
       : !state.has_head && row(link("Try the model", pageOf("try", run), main)),
-    row(save("peft"), !state.has_head && save("gguf")),
-    state.may_leave_text && hint("May this model leave the hospital? ", state.may_leave_text),
-    row(link("Train further", pageOf("new", run))), ownModelAction(state, failures)];
+    row(save("peft"), !state.has_head && save("gguf")), row(link("Train further", pageOf("new", run))), ownModelAction(state, failures)];
 }
 
 async function finishRun(run) {

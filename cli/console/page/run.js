@@ -2,7 +2,7 @@
 // ended.
 
 import { accountText, benefitAnswer, costAnswer, nextAnswer, ownModelView, progressAnswer } from "./answers.js";
-import { action, badge, busy, confirmed, duration, element, fold, formWarning, hint, link, moment, named, newTab, number, part, problem, row, table } from "./elements.js";
+import { action, badge, busy, confirmed, duration, element, fold, formWarning, hint, link, moment, named, newTab, number, paragraph, part, problem, row, table } from "./elements.js";
 import { inFormWords } from "./form_words.js";
 import { Report } from "./run_report.js";
 import { get, remove, runPath } from "./server.js";
@@ -78,13 +78,13 @@ const footer = (state, failures) => [
 const waysBack = () => row(link("New training run", "#/new", { class: "button main" }), link("Training runs", "#/"));
 
 export function showRun(content, run) {
-  const [status, failure, hospitals, messages, warnings, own, end] = Array.from({ length: 7 }, () => part());
+  const [status, failure, hospitals, messages, warnings, release, own, end] = Array.from({ length: 8 }, () => part());
   const [benefit, cost, next] = Array.from({ length: 3 }, () => part({ class: "card" }));
   const failures = element("div");
   const report = new Report(run);
   content.append(element("div", { class: "title" }, element("h1", { class: "user-text" }, run), status.place), failure.place, failures, report.curve,
     element("div", { class: "answers" }, benefit.place, cost.place, next.place),
-    own.place, warnings.place, hospitals.place, report.place, messages.place, end.place);
+    release.place, own.place, warnings.place, hospitals.place, report.place, messages.place, end.place);
   const fail = (error) => failures.replaceChildren(problem(error));
 
   const show = (state) => {
@@ -95,7 +95,8 @@ export function showRun(content, run) {
     warnings.draw([...state.warnings, ...state.privacy_warnings], (all) => all.map((text) => formWarning(text)));
     benefit.draw(state, state.status === "finished" ? benefitAnswer : progressAnswer);
     cost.draw([state.hospitals, state.privacy_headline, state.study_result, state.status, state.charged_nothing], () => costAnswer(state));
-    next.draw([state.status, state.adapter, state.task, state.may_leave_text], () => nextAnswer(state, failures));
+    next.draw([state.status, state.adapter, state.task], () => nextAnswer(state, failures));
+    release.draw(state.may_leave_text, (answer) => answer && paragraph(element("strong", {}, "May this model leave the hospital? "), answer));
     own.draw(state.own_model, (comparison) => comparison && ownModelView(comparison));
     hospitals.draw(state.hospitals, (all) => (all.length > 1 || state.federated) && hospitalTable(all));
     messages.draw(state.notes, (all) => all.length > 0 && fold("Messages", all.map((text) => element("p", { class: "note user-text" }, text))));
