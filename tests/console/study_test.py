@@ -273,7 +273,7 @@ class StudyTest(unittest.TestCase):
         for run, own in ((last, f"{today} of 12"), (stopped, "charged nothing"), (first, f"{then} of 6")):
             browser.wait(lambda run=run: run in "".join(browser.texts(".sheet")), f"statement of {run}")
             self.assertEqual(self.rows("table[aria-label=Budgets]")[0][1:3], [own, f"{today} of 12"])
-            self.assertEqual("has used its clinical notes" in browser.text(), run != stopped)
+            self.assertEqual("has used its notes" in browser.text(), run != stopped)
             self.assertEqual(self.focus(), "run")
             browser.driver.switch_to.active_element.send_keys(Keys.ARROW_DOWN)
 

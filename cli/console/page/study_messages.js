@@ -6,6 +6,7 @@ import { withLabels } from "./form_words.js";
 /** These remedies are followed with a control that is on the page only at times, or that is no field. */
 const controls = [
   [/(`[^`]*|'join )?--first-use[`']?/g, "the tick box above “Join the run”"],
+  [/add --practice/g, "tick --practice"],
   [/--allow-overlap/g, "the tick box for an overlap"],
   [/Give --activated/g, "Tick “activated LoRA” in a new study"],
   [/Leave out --activated/g, "Do not tick “activated LoRA” in a new study"],
