@@ -71,7 +71,7 @@ class StudyTest(unittest.TestCase):
         self.read_the_result("heart")
         first, past = self.last_run("st-anna"), self.read_the_history("st-anna")
         self.serve_again()
-        stopped = self.stop_before_the_first_round("st-anna", past[-1][2])
+        stopped = self.stop_before_the_first_round("st-anna", past[-1][1])
         self.change_the_settings()
         self.read_the_result("second")
         self.compare_the_epsilons("st-anna", first, stopped, past)
@@ -250,7 +250,7 @@ class StudyTest(unittest.TestCase):
         """`past` is the history as the page showed it after the first run."""
         browser, last = self.browser, self.last_run(name)
         cohort = self.consoles[name].ask("/api/accounts")["accounts"][0]["cohorts"][0]
-        then, today = past[-1][2], rounded_up(cohort["epsilon"])
+        then, today = past[-1][1], rounded_up(cohort["epsilon"])
         self.assertTrue(2 < float(then) <= 4 and 6 < float(today) <= 12, (then, today))
         left = f"{name} has spent {today} of 12, and has {12 - float(today):.2f} left."
         self.at(name)
@@ -263,17 +263,18 @@ class StudyTest(unittest.TestCase):
 
         history = self.read_the_history(name)
         self.assertEqual(history[:len(past)], past)
-        self.assertEqual([history[-1][0], *history[-1][2:4]], [last, today, "12"])
-        self.assertEqual([row[1] for row in history[-2:]], ["Round 2", "Evaluation"])
-        self.assertIn("changed the limit from 6 to 12", history[len(past)][1])
+        self.assertEqual(browser.texts(".history strong"), [f"Run {first}", f"Run {last}"])
+        self.assertEqual(history[-1][1:3], [today, "12"])
+        self.assertEqual([row[0] for row in history[-2:]], ["Round 2", "Evaluation"])
+        self.assertIn("changed the limit from 6 to 12", history[len(past)][0])
         self.assertEqual([[row[1], *row[3:5]] for row in self.rows("table[aria-label=Accounts]")],
                          [[first, then, "6"], [last, today, "12"]])
         self.screen("budget", left)
         browser.find("[name=run]").send_keys("")
         for run, own in ((last, f"{today} of 12"), (stopped, "charged nothing"), (first, f"{then} of 6")):
-            browser.wait(lambda run=run: run in "".join(browser.texts(".sheet")), f"statement of {run}")
+            browser.see(f"Privacy statement of the run {run}")
             self.assertEqual(self.rows("table[aria-label=Budgets]")[0][1:3], [own, f"{today} of 12"])
-            self.assertEqual("has used its notes" in browser.text(), run != stopped)
+            self.assertEqual("has used its" in browser.text(), run != stopped)
             self.assertEqual(self.focus(), "run")
             browser.driver.switch_to.active_element.send_keys(Keys.ARROW_DOWN)
 

@@ -1,10 +1,10 @@
 // An account's history event by event, and all accounts of this machine.
 
-import { element, fold, named, table } from "./elements.js";
+import { element, fold, named, paragraph, table } from "./elements.js";
 import { picture } from "./picture.js";
 import { cohortsOf, leftText, spentText } from "./standing.js";
 
-const historyColumns = [{ name: "Run", css: "name" }, { name: "Event", css: "text" }, { name: "Spent after it", css: "number" },
+const historyColumns = [{ name: "Event" }, { name: "Spent after it", css: "number" },
   { name: "Limit then", css: "number" }, { name: "Left then", css: "number" }];
 
 const cohortColumns = [{ name: "Hospital", css: "name" }, { name: "Epsilon spent", css: "number" },
@@ -24,14 +24,25 @@ function eventText({ event, round, phase, reason }) {
   return reason[0].toUpperCase() + reason.slice(1);
 }
 
-/** Builds the table only when it is opened, because years of runs have thousands of rounds. */
+/** Returns the events in their order, in one list for each stretch that belongs to the same run. */
+function stretchesOf(history) {
+  const stretches = [];
+  for (const event of history) {
+    if (stretches.at(-1)?.[0].run !== event.run) stretches.push([]);
+    stretches.at(-1).push(event);
+  }
+  return stretches;
+}
+
+/** Builds the tables only when they are opened, because years of runs have thousands of rounds. */
 function historyView({ subject, history }) {
-  const details = element("details", {}, element("summary", { class: "user-text" }, `Every round of ${subject}`));
+  const details = element("details", { class: "history" }, element("summary", { class: "user-text" }, `Every round of ${subject}`));
   const hasSeveralDeltas = history.some(({ delta }) => delta !== history[0].delta);
-  const rows = () => history.map((one) => [named(one.run), element("span", { class: "user-text" }, eventText(one)),
-    spentText(one) + (hasSeveralDeltas ? ` at delta ${one.delta}` : ""), limitOf(one), leftText(one.left)]);
-  const show = () => details.append(table(historyColumns, rows(), { class: "history", "aria-label": `Every round of ${subject}` }));
-  details.addEventListener("toggle", show, { once: true });
+  const cells = (one) => [element("span", { class: "user-text" }, eventText(one)),
+    spentText(one) + (hasSeveralDeltas ? ` at delta ${one.delta}` : ""), limitOf(one), leftText(one.left)];
+  const stretchView = (events) => element("div", {}, paragraph(element("strong", {}, "Run ", named(events[0].run))),
+    table(historyColumns, events.map(cells), { "aria-label": `Rounds of ${subject} in ${events[0].run}` }));
+  details.addEventListener("toggle", () => details.append(...stretchesOf(history).map(stretchView)), { once: true });
   return details;
 }
 
