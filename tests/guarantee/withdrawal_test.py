@@ -1,6 +1,7 @@
 """A withdrawal reaches every place that the program has put a note in, and says what it could not reach."""
 
 import json
+import os
 import re
 import shutil
 import signal
@@ -166,7 +167,7 @@ class InTheConsole(WithdrawalTest, ConsoleTest):
         (self.work / "notes/own.csv").chmod(0o600)
         self.upload("own.csv", notes)
         desk, self.folder = self.folder, self.work
-        WithdrawalTest.train(self, "first", "notes/one", "--hospital=anna", *PRIVATE)
+        self.train("first", "notes/one", "--hospital=anna", *PRIVATE)
         self.finish_job("table", notes={"path": "notes/one.csv"})
         self.finish_job("table", notes={"path": "notes/others.csv"})
         self.finish_job("table", notes={"path": "notes/one.csv", "patient": "none"})
@@ -180,6 +181,20 @@ class InTheConsole(WithdrawalTest, ConsoleTest):
         self.assertEqual((self.work / "notes/unread.csv").read_bytes(), kept)
         self.assertEqual(len((self.work / "notes/one.csv").read_text().splitlines()), 100)
         self.finish_job("evaluation")
+        self.check_that_a_running_job_leaves_nothing(notes)
+
+    def check_that_a_running_job_leaves_nothing(self, notes: bytes) -> None:
+        os.mkfifo(self.work / "slow.csv")
+        job = self.ask("/api/jobs", {"work": "table", "run": "first", "notes": {"path": "slow.csv"}})["job"]
+        folder = self.work / "results" / job
+        with (self.work / "slow.csv").open("wb") as pipe:
+            process = Path("/proc", (folder / "log.pid").read_text())
+            self.withdraw("P19")
+            pipe.write(notes)
+        deadline = time.monotonic() + PATIENCE_S
+        while process.exists() and time.monotonic() < deadline:
+            time.sleep(0.05)
+        self.assertFalse(folder.exists())
 
     def test_a_stopped_run_resumes_with_what_is_left_or_with_a_new_upload(self) -> None:
         def archive_without(patient: str) -> bytes:
