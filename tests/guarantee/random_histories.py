@@ -190,8 +190,9 @@ class History(ConsoleTest):
     def count_events(self, run: Run, rows: list[Row]) -> None:
         steps = [row for row in rows if row["run"].startswith(run.name) and row["mechanism"] != "evaluation_gaussian"]
         rounds = len({row["round"] for row in steps})
+        trained = json.loads((self.folders(run)[-1] / "run.json").read_text())["rounds"]
         SEEN.update({run.command: 1, run.start or "no start": 1, "wasted batches": len(steps) - rounds * STEPS,
-                     "early stops": int(0 < rounds < run.rounds), "only evaluated": int(not steps),
+                     "early stops": int(0 < trained < run.rounds), "only evaluated": int(not steps),
                      "above the cap": int(any(row["relation"] == "replace_one" for row in steps)),
                      "unreported budgets": int(run.command == "join" and not run.reports_budget)})
 
