@@ -28,6 +28,25 @@ class SpendingTest(FrontEndTest):
             self.assertFalse((self.folder / name).exists(), name)
 
 
+class NamesakeTest(SpendingTest):
+    def test_a_run_is_not_credited_with_the_charges_of_another_of_its_name(self) -> None:
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"{NOISE}\nbudget = 8", rounds=2)
+        for runs in ("early", "late"):
+            self.succeed("train", "federation.toml", "--runs", runs)
+        early, late = (json.loads(self.succeed("budget", f"{runs}/federation", "--json"))["hospitals"][0]
+                       for runs in ("early", "late"))
+        self.assertEqual([early["after_run"]["epsilon"], late["after_run"]["epsilon"]],
+                         [event["epsilon"] for event in late["history"][1::2]])
+        # This makes the later folder that of a run which began after all charges, and stopped at once.
+        folder = self.folder / "late/federation"
+        record = json.loads((folder / "run.json").read_text())
+        record["hospitals"][0]["steps"] = 0
+        (folder / "run.json").write_text(json.dumps(record | {"status": "interrupted", "rounds": 0}))
+        start = json.loads((folder / "metrics.jsonl").read_text().splitlines()[0])
+        (folder / "metrics.jsonl").write_text(json.dumps(start | {"time": "2200-01-01T00:00:00.000Z"}) + "\n")
+        self.assertIn("This run has charged nothing", self.succeed("budget", folder, "--statement"))
+
+
 class ForecastTest(SpendingTest):
     is_verbose = True
 

@@ -10,7 +10,9 @@ nlohmann::ordered_json rounds_json(const federation::RunRecord& record,
                                    std::span<const HospitalBudget> budgets,
                                    const federation::metrics::Metrics& metrics) {
   LedgerRounds ledgers;
-  for (const HospitalBudget& one : budgets) ledgers[one.name] = one.report.rows;
+  for (const HospitalBudget& one : budgets)
+    ledgers[one.name] =
+        one.report.after_run(record.run) ? one.report.rows : LedgerRounds::mapped_type{};
   const auto attendance = attendance_in(metrics);
   auto list = nlohmann::ordered_json::array();
   for (const PaidRounds& rounds : paid_rounds(record, ledgers, metrics)) {

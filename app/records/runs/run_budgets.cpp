@@ -94,7 +94,7 @@ Result<HospitalBudget> read_budget(const std::filesystem::path& run_folder,
   HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
   HIPPOCRYPT_TRY_VOID(check_own_head(run_folder, hospital.name, ledger));
   const auto rows = ledger.rows();
-  const auto own = federation::rows_until_end_of_run(rows, run_folder, record.run, hospital.name);
+  const auto [own, has_charged] = federation::rows_of_run(rows, run_folder, record.run, hospital);
   HospitalBudget budget{hospital.name, {}, std::nullopt, ledger.head_hash()};
   privacy::BudgetReport& report = budget.report;
   HIPPOCRYPT_TRY(report, report_of_rows(rows, hospital, record));
@@ -107,7 +107,7 @@ Result<HospitalBudget> read_budget(const std::filesystem::path& run_folder,
     report.today = std::move(today);
   }
   report.other_cohorts = std::move(other_cohorts);
-  report.last_row_of_run = own.size();
+  report.last_row_of_run = has_charged ? own.size() : 0;
   const auto& charged = report.rows.empty() ? report.evaluation.rows : report.rows;
   if (!charged.empty()) budget.last = rows[charged.back().id - 1].entry;
   HIPPOCRYPT_TRY_VOID(add_home_records(path, rows, report));

@@ -23,13 +23,13 @@ namespace hippocrypt::federation {
 namespace {
 
 /// Fills in what the rows say about `hospital`, and the run's unit.
-void state_rows(std::span<const privacy::LedgerRow> rows, StatedRun& run,
-                StatedHospital& hospital) {
+void state_rows(const RunRows& own, StatedRun& run, StatedHospital& hospital) {
+  const std::span rows = own.until_end;
   auto unit = PrivacyUnit::patient;
   for (const auto& row : rows) {
     if (!privacy::spends_budget(row.entry)) continue;
     unit = row.entry.unit;
-    if (row.entry.run == run.run && privacy::is_dp_sgd(row.entry))
+    if (own.has_charged && row.entry.run == run.run && privacy::is_dp_sgd(row.entry))
       hospital.steps += row.entry.steps;
   }
   if (hospital.steps > 0) run.unit = to_string(unit);
@@ -87,8 +87,7 @@ StatedRun with_ledgers(StatedRun run, const RunRecord& record,
     if (is_current && entry.steps == 0 && !is_there(path)) {
       state_rows({}, run, hospital);
     } else if (const auto ledger = privacy::Ledger::open_to_read(path)) {
-      state_rows(rows_until_end_of_run(ledger->rows(), run_folder, record.run, entry.name), run,
-                 hospital);
+      state_rows(rows_of_run(ledger->rows(), run_folder, record.run, entry), run, hospital);
     }
     const privacy::KnownOverlaps overlaps = privacy::known_overlaps_of_ledger(path);
     hospital.accounts_overlap = !overlaps.accounts.empty();

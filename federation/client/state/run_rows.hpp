@@ -5,15 +5,21 @@
 #include <span>
 #include <string>
 
+#include "federation/common/run_record.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::federation {
 
-/// Returns the rows up to the run's last charge, or all of them if it has charged nothing. A later
-/// run of the same name in another folder is not taken for this one.
-std::span<const privacy::LedgerRow> rows_until_end_of_run(std::span<const privacy::LedgerRow> rows,
-                                                          const std::filesystem::path& run_folder,
-                                                          const std::string& run,
-                                                          const std::string& hospital);
+struct RunRows {
+  /// These are the rows up to the run's last charge, or all of them if it has charged nothing.
+  std::span<const privacy::LedgerRow> until_end;
+  bool has_charged = false;
+};
+
+/// Another run of the same name, which was deleted or is in another folder, is not taken for this
+/// one.
+RunRows rows_of_run(std::span<const privacy::LedgerRow> rows,
+                    const std::filesystem::path& run_folder, const std::string& run,
+                    const HospitalRecord& hospital);
 
 }  // namespace hippocrypt::federation
