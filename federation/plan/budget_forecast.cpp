@@ -181,6 +181,7 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   const auto entry = progress.last_entry != nullptr ? *progress.last_entry : planned_entry();
   const privacy::DatasetId dataset{entry.dataset, unit, 1};
   HIPPOCRYPT_TRY(auto ledger, ledger_with(before));
+  const std::size_t earlier_rows = ledger.rows().size();
   const auto account_with = [&](const privacy::DpSgdParams& given) {
     return privacy::DpAccount{given, ledger, dataset, entry, [] { return 0; }};
   };
@@ -222,7 +223,7 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
     if (own.short_collusion_budget) out.short_collusion_budget = own.short_collusion_budget;
   }
   out.rows_before = before.size();
-  for (const privacy::LedgerRow& row : ledger.rows().subspan(before.size())) {
+  for (const privacy::LedgerRow& row : ledger.rows().subspan(earlier_rows)) {
     if (spends_budget(row.entry)) out.planned.push_back(row.entry);
   }
   return out;
