@@ -11,7 +11,8 @@ namespace {
 using WithdrawalWatchTest = StudyTest;
 
 TEST_F(WithdrawalWatchTest, WatchesThePatientsBeyondTheCapWhomAnEvaluationScores) {
-  const Words settings{"privacy.patients=4", "evaluation.epsilon=2", "evaluation.split=all"};
+  const Words settings{"privacy.patients=4", "evaluation.epsilon=2", "evaluation.only=true",
+                       "evaluation.split=all"};
   auto config = succeeded(resolve_config(study(1, settings))).config;
   config.privacy.ledger = federation::LedgerPlace::dataset;
   config.privacy.ledger_home = folder() / "home";
