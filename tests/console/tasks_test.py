@@ -71,7 +71,7 @@ class TasksTest(unittest.TestCase):
         browser = self.browser
         for name in ("north", "south", "west"):
             export = self.files / f"{name}.csv"
-            export.write_text("patient_id,text\n" + "".join(f"{name}{at},Day {at} in {name}.\n" for at in range(30)))
+            export.write_text("patient_id,text\n" + "".join(f"{name}{at},Day {at} in {name}.\n" for at in range(90)))
             browser.choose_file(export)
             browser.see(export.name)
         for at in range(3):
