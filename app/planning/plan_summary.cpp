@@ -58,6 +58,10 @@ std::string first_warnings(const RunPlan& plan) {
              : text + plan_entry("", fmt::format("Further warnings of these kinds: {}.", left_out));
 }
 
+std::string first_paragraph(const LearningAdvice& advice) {
+  return advice.summary.substr(0, advice.summary.find('\n'));
+}
+
 }  // namespace
 
 std::string traffic_sentence(const RunPlan& plan) {
@@ -92,10 +96,10 @@ std::string plan_summary(const RunPlan& plan) {
   if (const std::string training = training_sentence(plan); !training.empty())
     text += plan_entry("training:", training);
   if (plan.advice) {
+    text += plan_entry("outlook:", first_paragraph(*plan.advice));
     const auto found = advice_for_notes(plan);
-    const bool differs = found && found->outlook != plan.advice->outlook;
-    const std::string& outlook = differs ? found->summary : plan.advice->summary;
-    text += plan_entry("outlook:", outlook.substr(0, outlook.find('\n')));
+    if (found && found->outlook != plan.advice->outlook)
+      text += plan_entry("but:", first_paragraph(*found));
   }
   text += privacy_forecast(plan);
   text += plan_entry(

@@ -15,7 +15,7 @@ inline std::filesystem::path upload_mark_of(const std::filesystem::path& file) {
 
 /// Returns whether the file is missing from a folder of uploads.
 inline bool is_missing_upload(const std::filesystem::path& file) {
-  return !is_there(file) && is_there(upload_mark_of(file).parent_path());
+  return file.has_filename() && !is_there(file) && is_there(upload_mark_of(file).parent_path());
 }
 
 inline constexpr const char* missing_upload_advice =

@@ -57,6 +57,16 @@ void append_steps(std::vector<Stretch>& stretches, const SampledGaussian& event,
   stretches.back().second += event.steps * count;
 }
 
+/// Returns a bound on delta at epsilon 0: the sum of the steps' total variation distances.
+double total_variation(std::span<const Stretch> stretches) {
+  double sum = 0;
+  for (const auto& [step, count] : stretches) {
+    const double of_gaussians = std::erf(std::sqrt(gaussian_loss_variance(step) / 8));
+    sum += static_cast<double>(count) * step.sampling_rate * of_gaussians;
+  }
+  return sum * (1 + 1e-9);
+}
+
 }  // namespace
 
 void RunningLoss::Kinds::add(const Stretch& stretch) {
@@ -103,6 +113,10 @@ LossSpectrum RunningLoss::spectrum(int level, LossDirection direction,
 }
 
 Result<double> RunningLoss::computed_epsilon(std::span<const Stretch> recent, double delta) {
+  // The step that narrows a spectrum would turn an epsilon of 0 into a tiny one.
+  if (const double variation = total_variation(recent);
+      variation <= delta && variation + total_variation(past_) <= delta)
+    return 0.0;
   const auto bound_at = [&](int level) {
     return epsilon_by_moment(level, LossDirection::remove, recent, delta);
   };

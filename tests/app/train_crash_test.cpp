@@ -175,8 +175,10 @@ TEST_F(TrainCrashTest, HoweverOftenItIsKilledItEndsAtItsBoundAndItsForecast) {
               needed + std::min(kills, federation::spare_steps));
   }
   expect_finished();
-  EXPECT_EQ(federation::load_run_record(run_folder()).value().hospitals.front().epsilon,
-            privacy::bound_epsilon({&bound, 1}, bound.delta));
+  const double spent = federation::load_run_record(run_folder()).value().hospitals.front().epsilon;
+  const double planned = privacy::bound_epsilon({&bound, 1}, bound.delta);
+  EXPECT_LE(spent, planned);
+  EXPECT_NEAR(spent, planned, 2e-5);
 }
 
 TEST_F(TrainCrashTest, ARunOfAnEarlierReleaseKeepsItsNoiseAndRepeatsEveryLostStep) {

@@ -175,7 +175,9 @@ TEST_F(BudgetProgramTest, ARunThatSatOutStillShowsWhatItsDataSetHasSpent) {
   EXPECT_GT(spent, 0.01);
   const json document = printed_json(run({"budget", "out/tiny-2", "--json"}));
   EXPECT_EQ(hospital_of(document, "oncology").at("epsilon").get<double>(), spent);
-  EXPECT_EQ(hospital_of(document, "oncology").at("rounds_left"), 0);
+  // The run has charged nothing there, so its lower budget has not become the account's limit.
+  EXPECT_EQ(hospital_of(document, "oncology").at("after_run"), nullptr);
+  EXPECT_EQ(hospital_of(document, "oncology").at("budget"), 1000.0);
 }
 
 }  // namespace

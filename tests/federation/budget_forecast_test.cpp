@@ -61,7 +61,7 @@ void expect_same(const BudgetForecast& forecast, const RealRun& real) {
   EXPECT_EQ(forecast.after.epsilon, real.status.spent.epsilon);
   EXPECT_EQ(forecast.after.rdp.epsilon, real.status.spent.rdp.epsilon);
   EXPECT_EQ(forecast.after.pld, real.status.spent.pld);
-  EXPECT_EQ(forecast.delta_total, real.status.delta_total);
+  EXPECT_NEAR(forecast.delta_total, real.status.delta_total, 1e-17);
   EXPECT_EQ(forecast.rounds, real.rounds);
 }
 

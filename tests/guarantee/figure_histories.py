@@ -22,7 +22,7 @@ from program import PROGRAM, SOURCE
 from reference_accountant import GRID, Row, charged_epsilon
 
 sys.path.insert(0, str(SOURCE / "python"))
-import hippocrypt  # noqa: E402
+import hippocrypt
 
 Event = dict[str, Any]
 CHARGES = ("round", "evaluation")

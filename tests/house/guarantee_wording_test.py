@@ -47,7 +47,8 @@ CELLS = {
         "app/planning/planned_budgets.cpp cli/commands/budget_accounts.cpp cli/commands/budget_statement.cpp "
         "cli/console/statement_page.cpp "
         "app/records/plot/epsilon_plot.cpp app/records/plot/terminal_plot.cpp app/records/runs/forward_accounts.cpp "
-        "app/records/runs/run_budgets.cpp app/common/quantities.cpp app/common/quantities.hpp"),
+        "app/records/runs/budget_tables.cpp app/records/runs/history_views.cpp "
+        "app/common/quantities.cpp app/common/quantities.hpp"),
     "a table of planned statements": "app/planning/noise_advice.cpp",
     "the calculator and the audit": "cli/commands/budget_plan.cpp app/audit/audit_report.cpp",
     "fields for other programs": (

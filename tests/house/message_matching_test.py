@@ -23,6 +23,7 @@ REBUILT = re.compile(r"\{\s*(?:\w+\.error\(\)|error)\.code,")
 ALLOWED = {
     "actors/gateways/hospital_gateway.cpp": "The sentence is a part of the wire format.",
     "app/compare/arms.cpp": "It removes a flag's name from the sentence, and decides nothing.",
+    "cli/console/page/form_words.js": "It finds the setting that a sentence names, to show it beside that field.",
     "cli/console/study_routes.cpp": "It searches for a path.",
     "app/common/shipped_files.cpp": "It cuts the comment of an example file.",
     "federation/server/served_models.cpp": "It searches for a model's name.",

@@ -281,7 +281,7 @@ class ClientPart(ServedStudy):
 
     def test_accepting_names_only_what_applies_to_a_client_part_and_to_practice(self) -> None:
         self.task = ("--task=generation", "--set=adapter.frozen_factor=[]", "--set=evaluation.epsilon=4")
-        self.create("--server", free_address(), "--set=training.hidden_states=keep", "--practice",
+        self.create("--server", free_address(), "--set=training.hidden_states=keep", "--practice", "--budget=4",
                     "--set=training.max_note_tokens=48", "--set=training.max_patient_tokens=48")
         self.at("st-anna", "model", "client-part", MODEL, "part", "--study", INVITATION)
         with_part = self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes", "--practice")

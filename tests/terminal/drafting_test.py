@@ -69,7 +69,9 @@ class DraftingTest(ProgramTest):
         return console
 
     def by_wizard(self, options: Config) -> Config:
-        return self.read(self.console().ask("/api/drafts", options | {"settings": SETTINGS})["file"])
+        draft = self.console().ask("/api/drafts", options | {"settings": SETTINGS})
+        (self.folder / "drafted.toml").write_text(draft["toml"])
+        return self.read("drafted.toml")
 
     def test_four_entrances_draft_one_configuration(self) -> None:
         names = ["north", "south", "east"]

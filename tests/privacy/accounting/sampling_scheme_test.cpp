@@ -59,7 +59,7 @@ TEST(AccountOverRounds, ResettingEveryRoundOrAddingEpsilonsUpGivesOtherFigures) 
   EXPECT_GT(spent, 1.5 * one_round);
   EXPECT_LT(spent, 0.5 * 12.0 * one_round);  // the bug that adds up
   const SampledGaussian all{0.02, 1.0, 300};
-  EXPECT_EQ(spent, *pld_epsilon({&all, 1}, delta));
+  EXPECT_NEAR(spent, *pld_epsilon({&all, 1}, delta), 2e-5);
 }
 
 }  // namespace

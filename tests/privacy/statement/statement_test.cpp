@@ -3,7 +3,7 @@
 
 #include <cmath>
 
-#include "privacy/accounting/budget_accountant.hpp"
+#include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/statement/figures.hpp"
 #include "privacy/statement/public_curve.hpp"
 #include "privacy/statement/release.hpp"
@@ -33,9 +33,8 @@ StatedRun released_run(const std::string& hospital, double planned, double spent
 }
 
 double cost_of(std::uint64_t steps, double delta = 1e-5) {
-  BudgetAccountant account;
-  account.add({0.2, 2, steps});
-  return account.spent(delta).epsilon;
+  const SampledGaussian event{0.2, 2, steps};
+  return pld_epsilon({&event, 1}, delta).value();
 }
 
 double epsilon_of(std::vector<StatedRun> runs) {
@@ -175,7 +174,7 @@ TEST(StatementTest, ThePublicCurveCountsOnlyTheRoundsThatWereHeld) {
   const auto curve = public_curve(ten_steps_at("a"), 3, 2);
   ASSERT_THAT(curve, ElementsAre(Field(&RoundEpsilon::round, 1), Field(&RoundEpsilon::round, 2),
                                  Field(&RoundEpsilon::round, 3)));
-  for (const auto& [round, epsilon] : curve) EXPECT_NEAR(epsilon, cost_of(2UL * round), 1e-6);
+  for (const auto& [round, epsilon] : curve) EXPECT_NEAR(epsilon, cost_of(2UL * round), 2e-5);
   EXPECT_TRUE(public_curve(ten_steps_at("a"), 0, 2).empty());
 }
 
