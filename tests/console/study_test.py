@@ -44,11 +44,11 @@ class StudyTest(unittest.TestCase):
 
     def beside(self, box: str) -> str:
         """Waits for an error beside the box with this name."""
-        return self.browser.find(f"[name={box}] ~ .error").text
+        return str(self.browser.find(f"[name={box}] ~ .error").text)
 
     def focus(self) -> str:
         active = self.browser.driver.switch_to.active_element
-        return active.get_attribute("name") or active.text
+        return str(active.get_attribute("name") or active.text)
 
     def last_run(self, party: str) -> str:
         roles = self.consoles[party].ask("/api/study")
