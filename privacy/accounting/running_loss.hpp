@@ -41,7 +41,7 @@ class RunningLoss {
 
   /// Holds the composition of the first `stretches` of the past.
   template <class Composition>
-  struct Composed {
+  struct Composed {  // NOLINT(*-member-init): a map sets a new value to zero.
     Composition value;
     std::size_t stretches = 0;
   };

@@ -84,8 +84,8 @@ AxisScale epsilon_scale(const EpsilonPlot& plot, int ticks) {
         if (std::isfinite(value)) largest = std::max(largest, value);
       }
     }
-    if (curve.after_rounds && std::isfinite(curve.after_rounds->rdp))
-      largest = std::max(largest, curve.after_rounds->rdp);
+    const double last = curve.after_rounds.value_or(EpsilonBounds{}).rdp;
+    if (std::isfinite(last)) largest = std::max(largest, last);
   }
   double shown = largest;
   for (const double budget : budgets_of(plot)) {

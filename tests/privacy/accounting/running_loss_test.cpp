@@ -1,5 +1,6 @@
 #include "privacy/accounting/running_loss.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <numbers>
 #include <random>
@@ -47,7 +48,7 @@ TEST(RunningLoss, BoundsManyStepsThatAreNearlyGaussianClosely) {
 }
 
 TEST(RunningLoss, AgreesWithTheAccountantOnAGrid) {
-  std::mt19937_64 random{7};
+  std::mt19937_64 random{7};  // NOLINT(bugprone-random-generator-seed): the test is seeded.
   const auto between = [&random](double low, double high) {
     return low * std::pow(high / low, std::generate_canonical<double, 53>(random));
   };
