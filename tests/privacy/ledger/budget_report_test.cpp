@@ -44,7 +44,7 @@ TEST(BudgetReport, AccumulatesRowByRow) {
     const SampledGaussian event{0.02, 1.1, 10 * (i + 1)};
     EXPECT_EQ(report->rows[i].rdp, rdp_epsilon({&event, 1}, 1e-5).epsilon);
     ASSERT_TRUE(report->rows[i].pld.has_value());
-    EXPECT_NEAR(*report->rows[i].pld, *pld_epsilon({&event, 1}, 1e-5), 2e-5);
+    EXPECT_NEAR(report->rows[i].pld.value_or(0), *pld_epsilon({&event, 1}, 1e-5), 2e-5);
     EXPECT_EQ(report->rows[i].epsilon, *report->rows[i].pld);
     EXPECT_EQ(report->rows[i].round, i + 1);
     EXPECT_EQ(report->rows[i].run, "run-1");
