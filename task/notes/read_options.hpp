@@ -47,6 +47,7 @@ struct ReadOptions {
 
   std::string patient_pattern = {};    ///< regular expression: the patient's part of the field
   std::string similar_ids = {};        ///< "same" or "different": 0004711 and 4711, a1 and A1
+  std::string encoding = {};           ///< of files that declare none, as iconv names it
   std::string quotes = {};             ///< "doubled", "backslash" or "none": in a table's cells
   std::string markup = {};             ///< "convert" or "keep": RTF and HTML
   std::string sheet = {};              ///< of a workbook
@@ -89,6 +90,9 @@ struct ReadOptions {
   /// blanks, and a note without an ID is named by its row or its file.
   bool is_verbatim = false;
   std::vector<std::string> kept_fields = {};  ///< whose values go into Note::kept
+  /// Gives the texts on which a stored run of 0.6.0 or earlier has trained. The caller sets it, to
+  /// resume or score such a run, or to recognise its notes.
+  bool is_of_earlier_run = false;
 
   /// Returns whether the notes are wanted as an earlier release read them, to resume or recognise
   /// one of its runs.
