@@ -19,13 +19,6 @@
 namespace hippocrypt::cli {
 namespace {
 
-std::string spent_cell_of(const privacy::BudgetReportRow& event,
-                          const privacy::BudgetReport& report) {
-  std::optional<privacy::Collusion> second = report.collusion;
-  if (second) second->epsilon = event.collusion_epsilon;
-  return privacy::spent_cell({event.epsilon, second});
-}
-
 /// Returns the limit of the event's time, with its delta unless that is the usual one.
 std::string limit_then(const privacy::BudgetReportRow& event) {
   if (!event.limit) return "not recorded";
@@ -46,7 +39,8 @@ std::string account_run_table(const std::vector<AccountHistory>& accounts) {
     for (const CohortHistory& cohort : account.cohorts) {
       for (const AccountRun& run : cohort.runs) {
         table.add_row({account.hospital, run.run, std::to_string(run.rounds),
-                       std::to_string(run.steps), spent_cell_of(run.last_charge, cohort.report),
+                       std::to_string(run.steps),
+                       spent_cell_of(run.last_charge, cohort.report.collusion),
                        utc_text(run.last_charge.unix_time_s), cohort.report.cohort,
                        limit_then(run.last_charge)});
       }
@@ -92,7 +86,8 @@ std::string account_round_table(const std::vector<AccountHistory>& accounts) {
             event.mechanism != privacy::Mechanism::poisson_sampled_gaussian)
           round = fmt::format("({}) {}", event.phase(), round);
         table.add_row({cohort.report.cohort, account.hospital, event.run, round,
-                       spent_cell_of(event, cohort.report), limit_then(event), left_cell(event)});
+                       spent_cell_of(event, cohort.report.collusion), limit_then(event),
+                       left_cell(event)});
       }
     }
   }

@@ -48,7 +48,8 @@ std::string overlap_reason(const LedgerEntry& entry) {
 
 class HistoryWriter {
  public:
-  explicit HistoryWriter(std::string cohort) : cohort_{std::move(cohort)} {}
+  HistoryWriter(std::string cohort, Figures figures)
+      : cohort_{std::move(cohort)}, figures_{figures} {}
 
   void add(const LedgerRow& row);
   BudgetHistory finish() &&;
@@ -60,7 +61,9 @@ class HistoryWriter {
   void begin_charge(const LedgerRow& row);
 
   std::string cohort_;
+  Figures figures_;
   BudgetHistory history_;
+  RunStarts starts_;
   bool is_event_open_ = false;
   double overflow_delta_ = 0;
 };
@@ -78,7 +81,7 @@ void HistoryWriter::end_event() {
 }
 
 BudgetReportRow& HistoryWriter::begin_event(AccountEvent kind, const LedgerRow& row) {
-  end_event();
+  if (figures_ == Figures::of_all_events) end_event();
   is_event_open_ = true;
   BudgetReportRow& event = history_.events.emplace_back();
   event.kind = kind;
@@ -121,6 +124,7 @@ void HistoryWriter::add(const LedgerRow& row) {
   if (events.empty() || !continues_round(events.back(), entry)) begin_charge(row);
   BudgetReportRow& charge = events.back();
   charge.id = row.id;
+  charge.run_start = starts_.add(row);
   charge.mechanism = entry.mechanism;
   charge.steps += entry.steps;
   charge.unix_time_s = entry.unix_time_s;
@@ -140,6 +144,14 @@ std::string_view to_string(AccountEvent event) {
   return name_among(names, event);
 }
 
+std::uint64_t RunStarts::add(const LedgerRow& charge) {
+  Run& run = by_name_.try_emplace(charge.entry.run, Run{charge.id}).first->second;
+  if (!is_dp_sgd(charge.entry)) return run.first_row;
+  if (charge.entry.round == 1 && run.last_round > 1) run.first_row = charge.id;
+  run.last_round = charge.entry.round;
+  return run.first_row;
+}
+
 std::string BudgetReportRow::label() const {
   if (kind == AccountEvent::round) return std::to_string(round);
   return kind == AccountEvent::limit ? "new limit" : std::string{to_string(kind)};
@@ -151,8 +163,8 @@ const char* BudgetReportRow::phase() const {
 }
 
 BudgetHistory budget_history(std::span<const LedgerRow> rows, const std::string& cohort,
-                             PrivacyUnit unit) {
-  HistoryWriter writer{cohort};
+                             PrivacyUnit unit, Figures figures) {
+  HistoryWriter writer{cohort, figures};
   for (const LedgerRow& row : rows) {
     const LedgerEntry& entry = row.entry;
     const bool matters = spends_budget(entry) || entry.mechanism == Mechanism::limit_raised;

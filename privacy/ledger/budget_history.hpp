@@ -4,6 +4,7 @@
 // ledger's rows up to it, so later rows never change it.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -23,12 +24,26 @@ enum class AccountEvent {
 
 std::string_view to_string(AccountEvent event);
 
+/// Tells apart runs of the same name, such as one that was deleted and begun again.
+class RunStarts {
+ public:
+  /// Takes a ledger's charges in their order, and returns the first row of each one's run.
+  std::uint64_t add(const LedgerRow& charge);
+
+ private:
+  struct Run {
+    std::uint64_t first_row = 0, last_round = 0;
+  };
+  std::map<std::string, Run> by_name_;
+};
+
 /// Describes one event. A round is all its batches, as far as they follow each other in the ledger
 /// and have the same constants.
 struct BudgetReportRow {
   AccountEvent kind = AccountEvent::round;
   std::uint64_t id = 0;  ///< of its last row in the ledger, or of the row that has caused it
   std::string run;
+  std::uint64_t run_start = 0;  ///< of a charge: the first row of its run
   std::string hospital;
   std::uint64_t round = 0;
   std::int64_t unix_time_s = 0;
@@ -72,8 +87,11 @@ struct BudgetHistory {
   LedgerAccountant accountant;          ///< holds all charges
 };
 
+/// Says which events get their epsilons. Those of a long history take a second or more.
+enum class Figures { of_all_events, of_last_event };
+
 /// Returns the history of the rows that charge `cohort` and protect `unit`.
 BudgetHistory budget_history(std::span<const LedgerRow> rows, const std::string& cohort,
-                             PrivacyUnit unit);
+                             PrivacyUnit unit, Figures figures = Figures::of_all_events);
 
 }  // namespace hippocrypt::privacy

@@ -69,8 +69,8 @@ EvaluationSpending evaluation_spending(BudgetHistory& history, double delta) {
 
 /// Takes only the rows of that cohort. `delta` and `given` hold where they record none.
 BudgetReport cohort_report(std::span<const LedgerRow> rows, const CohortLimit& given,
-                           PrivacyUnit unit, double delta) {
-  BudgetHistory history = budget_history(rows, given.cohort, unit);
+                           PrivacyUnit unit, double delta, Figures figures) {
+  BudgetHistory history = budget_history(rows, given.cohort, unit, figures);
   LedgerAccountant& accountant = history.accountant;
   BudgetReport report;
   report.cohort = given.cohort;
@@ -105,6 +105,15 @@ const BudgetReportRow* BudgetReport::after_run(const std::string& run) const {
     return event.is_charge() && event.run == run && event.id <= last_row_of_run;
   });
   return found.empty() ? nullptr : &found.front();
+}
+
+std::set<std::uint64_t> BudgetReport::rounds_of_run(const std::string& run) const {
+  std::set<std::uint64_t> rounds;
+  const BudgetReportRow* last = after_run(run);
+  for (const BudgetReportRow& row : rows) {
+    if (last != nullptr && row.run_start == last->run_start) rounds.insert(row.round);
+  }
+  return rounds;
 }
 
 bool BudgetReport::has_phases() const {
@@ -168,7 +177,8 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
   std::vector<BudgetReport> reports;
   for (const std::string& cohort : options.cohorts.empty() ? cohorts_in(rows) : options.cohorts) {
     const CohortLimit given{cohort, budget, options.collusion_budget};
-    reports.push_back(cohort_report(rows_of_cohort(rows, cohort), given, unit, delta));
+    reports.push_back(
+        cohort_report(rows_of_cohort(rows, cohort), given, unit, delta, options.figures));
   }
   BudgetReport worst = *std::ranges::max_element(
       reports, {}, [](const BudgetReport& one) { return one.spent.epsilon; });

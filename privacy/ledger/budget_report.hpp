@@ -62,6 +62,8 @@ struct BudgetReport {
 
   /// Returns the run's last charge, or null if it has charged nothing.
   const BudgetReportRow* after_run(const std::string& run) const;
+  /// Returns the rounds for which the run has paid.
+  std::set<std::uint64_t> rounds_of_run(const std::string& run) const;
   /// Returns whether any row released something other than gradients.
   bool has_phases() const;
   /// Returns whether the figures must name their cohort, because the account has further ones.
@@ -79,6 +81,7 @@ struct BudgetReportOptions {
   /// Holds for a cohort whose rows record no such limit.
   double collusion_budget = std::numeric_limits<double>::infinity();
   std::vector<std::string> cohorts = {};  ///< to choose from; empty: all of the ledger
+  Figures figures = Figures::of_all_events;
 };
 
 /// Errors: out_of_range (delta not in (0, 1), budget not above 0).

@@ -12,6 +12,8 @@ namespace {
 
 /// A chart cannot tell more points apart.
 constexpr std::uint32_t most_curve_points = 300;
+/// No ledger holds more.
+constexpr std::uint64_t most_planned_rounds = 1 << 20;
 
 std::vector<std::uint32_t> rounds_to_draw(std::uint32_t rounds) {
   const std::uint32_t stride = 1 + rounds / (most_curve_points + 1);
@@ -25,21 +27,33 @@ std::vector<std::uint32_t> rounds_to_draw(std::uint32_t rounds) {
 
 }  // namespace
 
+std::vector<PlannedSteps> planned_steps(const RunBound& bound, std::uint64_t rounds,
+                                        std::uint64_t steps_per_round) {
+  const std::uint64_t steps = std::min(rounds, most_planned_rounds) * steps_per_round;
+  auto stretches = bound.training;
+  std::ranges::sort(stretches);
+  std::vector<PlannedSteps> planned;
+  std::uint64_t done = 0;
+  for (auto [noise, left] : stretches) {
+    while (left > 0 && done < steps) {
+      const std::uint64_t taken = std::min(left, steps_per_round - done % steps_per_round);
+      planned.push_back({done / steps_per_round + 1, {bound.sampling_rate, noise, taken}});
+      left -= taken;
+      done += taken;
+    }
+  }
+  return planned;
+}
+
 std::vector<RoundEpsilon> public_curve(const StatedRun& run, std::uint32_t rounds,
                                        std::uint32_t steps_per_round) {
   if (!run.bound || run.lacks_noise()) return {};
-  // The steps with the least noise come first, so that no schedule costs more at any round.
-  auto stretches = run.bound->training;
-  std::ranges::sort(stretches);
+  const std::vector<PlannedSteps> planned = planned_steps(*run.bound, rounds, steps_per_round);
+  auto next = planned.begin();
   BudgetAccountant account;
   std::vector<RoundEpsilon> curve;
   for (const std::uint32_t round : rounds_to_draw(rounds)) {
-    const std::uint64_t steps = std::uint64_t{round} * steps_per_round;
-    for (auto& [noise, left] : stretches) {
-      const std::uint64_t taken = std::min(left, steps - account.steps());
-      if (taken > 0) account.add({run.bound->sampling_rate, noise, taken});
-      left -= taken;
-    }
+    for (; next != planned.end() && next->round <= round; ++next) account.add(next->steps);
     curve.push_back({round, account.spent(run.bound->delta).epsilon});
   }
   return curve;

@@ -72,6 +72,13 @@ std::string_view name_of_no_value(const std::vector<std::string>& values) {
 
 }  // namespace
 
+std::vector<std::optional<LabelName>> parsed_names(const TaskConfig& task) {
+  const NameEntryParser parser{task};
+  std::vector<std::optional<LabelName>> names;
+  for (const std::string& entry : *task.names) names.push_back(parser.parse(entry));
+  return names;
+}
+
 std::vector<LabelName> names_of_labels(const TaskConfig& task) {
   std::vector<LabelName> names;
   for (const LabelField& field : label_fields(task)) {
@@ -80,9 +87,8 @@ std::vector<LabelName> names_of_labels(const TaskConfig& task) {
   }
   for (std::size_t label = 0; label < task.label_names.size(); ++label)
     names.push_back({label, task.label_names[label]});
-  const NameEntryParser parser{task};
-  for (const std::string& entry : *task.names) {
-    if (const auto name = parser.parse(entry); name && !name->is_of_field) names.push_back(*name);
+  for (const auto& name : parsed_names(task)) {
+    if (name && !name->is_of_field) names.push_back(*name);
   }
   for (const LabelField& field : label_fields(task)) {
     const auto own = field.of(task.labels);
@@ -98,9 +104,8 @@ std::vector<LabelName> names_of_fields(const TaskConfig& task) {
   std::vector<LabelName> names;
   names.reserve(task.fields.size());
   for (const std::string& field : task.fields) names.push_back({names.size(), field, false, true});
-  const NameEntryParser parser{task};
-  for (const std::string& entry : *task.names) {
-    if (const auto name = parser.parse(entry); name && name->is_of_field) names.push_back(*name);
+  for (const auto& name : parsed_names(task)) {
+    if (name && name->is_of_field) names.push_back(*name);
   }
   return names;
 }

@@ -4,6 +4,7 @@
 // names a field, which is "label" in a task without named fields.
 
 #include <memory>
+#include <optional>
 
 #include "task/config/task_config.hpp"
 
@@ -21,6 +22,9 @@ struct LabelName {
   bool is_pattern = false;
   bool is_of_field = false;  ///< `label` is then the place of a field
 };
+
+/// Returns what each entry of task.names says, or nothing for a faulty one.
+std::vector<std::optional<LabelName>> parsed_names(const TaskConfig& task);
 
 /// Returns each label's own value, task.label_names and task.names. They point into `task`.
 std::vector<LabelName> names_of_labels(const TaskConfig& task);

@@ -82,6 +82,7 @@ inline ReportData sample_report(std::uint32_t hospitals, std::uint32_t rounds) {
     data.epsilon.curves.push_back(std::move(curve));
     data.privacy.push_back({hospital.name, hospital.epsilon, 8, 120, 1.003e-5, {}});
   }
+  data.delta = data.record.delta;
   data.comparison = comparison;
   return data;
 }

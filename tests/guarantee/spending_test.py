@@ -37,14 +37,22 @@ class NamesakeTest(SpendingTest):
                        for runs in ("early", "late"))
         self.assertEqual([early["after_run"]["epsilon"], late["after_run"]["epsilon"]],
                          [event["epsilon"] for event in late["history"][1::2]])
+        account = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"][0]
+        self.assertEqual([run["epsilon"] for run in account["runs"]],
+                         [early["after_run"]["epsilon"], late["after_run"]["epsilon"]])
+        statement = json.loads((self.folder / "late/federation/adapter/privacy_statement.json").read_text())
+        hospital = statement["runs"][-1]["hospitals"][0]
+        self.assertEqual([hospital["steps"], hospital["earlier_steps"]], [run["steps"] for run in account["runs"]])
         # This makes the later folder that of a run which began after all charges, and stopped at once.
         folder = self.folder / "late/federation"
         record = json.loads((folder / "run.json").read_text())
         record["hospitals"][0]["steps"] = 0
-        (folder / "run.json").write_text(json.dumps(record | {"status": "interrupted", "rounds": 0}))
+        (folder / "run.json").write_text(json.dumps(record | {"status": "interrupted", "rounds": 0, "delta": 1e-7}))
         start = json.loads((folder / "metrics.jsonl").read_text().splitlines()[0])
         (folder / "metrics.jsonl").write_text(json.dumps(start | {"time": "2200-01-01T00:00:00.000Z"}) + "\n")
         self.assertIn("This run has charged nothing", self.succeed("budget", folder, "--statement"))
+        self.succeed("report", folder, "--output", "report.html")
+        self.assertRegex((self.folder / "report.html").read_text(), r"Earlier runs count too, [^.]*1e-0?5")
 
 
 class ForecastTest(SpendingTest):

@@ -244,7 +244,7 @@ Result<federation::AdapterStatement> statement_of_steps(const std::filesystem::p
     HIPPOCRYPT_TRY(auto last, federation::read_statement(folder / "adapter"));
     if (!last.charged().empty() || !last.public_runs.empty()) return last;
   }
-  if (!has_no_ledgers(record)) HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));
+  HIPPOCRYPT_TRY_VOID(check_ledgers(folder, record));
   HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(base_model));
   // The plan has the base that the run was trained on, whichever one is given now.
   if (auto plan = federation::read_run_plan(folder); plan && statement.empty()) {

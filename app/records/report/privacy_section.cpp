@@ -12,6 +12,7 @@
 #include "app/records/report/layout.hpp"
 #include "app/records/result/paid_rounds.hpp"
 #include "app/records/result/passage_formats.hpp"
+#include "app/records/runs/history_views.hpp"
 #include "app/records/runs/run_budgets.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
@@ -54,9 +55,7 @@ TableRows history_rows(const PrivacyRow& account, const std::string& run) {
     const privacy::BudgetReportRow& event = events[i];
     const bool ends_run = i + 1 == events.size() || events[i + 1].run != event.run;
     if (event.run != run && event.is_charge() && !ends_run) continue;
-    privacy::Spending spent{event.epsilon};
-    if (account.collusion) spent.collusion = privacy::Collusion{event.collusion_epsilon};
-    rows.push_back({event.run, event.label(), spent_cell(spent),
+    rows.push_back({event.run, event.label(), spent_cell_of(event, account.collusion),
                     event.limit ? budget_text(*event.limit) : "none on record", event.reason});
   }
   return rows;
@@ -165,10 +164,11 @@ std::string privacy_section(const ReportData& data) {
     body +=
         account_table(data) +
         html_paragraph(fmt::format(
-            "Each account is shown as it was at this run's last charge, with the budget of that "
-            "time. Earlier runs count too, {}. The total delta adds the probability that a batch "
+            "An account that this run has charged is shown as it was at the last of those charges, "
+            "with the budget of that time. Earlier runs count too, {}. The total delta adds the "
+            "probability that a batch "
             "exceeds a step's capacity.",
-            privacy::claim_terms(delta_text(data.record.delta), data.unit))) +
+            privacy::claim_terms(delta_text(data.delta), data.unit))) +
         history_tables(data);
   }
   for (const auto& row : data.privacy) {

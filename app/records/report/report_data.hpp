@@ -90,6 +90,7 @@ struct ReportData {
   EpsilonPlot epsilon;
   std::vector<PrivacyRow> privacy;
   std::string unit = "patient";
+  double delta = 0;  ///< is the largest of the accounts, at which all their epsilons hold
   std::optional<ReportedView> reported;  ///< in place of the accounts, of an aggregator's run
   std::optional<Comparison> comparison;
   std::optional<OwnModelComparison> own_model;

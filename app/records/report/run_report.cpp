@@ -20,7 +20,7 @@ PrivacyRow privacy_row_of(const HospitalBudget& budget, const std::string& run) 
   auto remarks = privacy::remarks(report.spent, report.steps, report.delta);
   for (auto& caveat : report.caveats()) remarks.push_back(std::move(caveat));
   const bool is_charged = report.after_run(run) != nullptr;
-  if (!is_charged) remarks = {"this run has charged nothing, so the figures are today's"};
+  if (!is_charged) remarks.emplace_back("this run has charged nothing, so the figures are today's");
   if (report.today) remarks.emplace_back("later runs have charged it too, and are not shown");
   PrivacyRow row{budget.subject(),   report.spent.epsilon, report.budget,    report.rounds_that_fit,
                  report.delta_total, std::move(remarks),   report.collusion, is_charged};
@@ -38,6 +38,7 @@ Status gather_budgets(const std::filesystem::path& folder, ReportData& data) {
   data.has_shared_noise = worst_collusion(budgets).has_value();
   for (const auto& budget : budgets) {
     data.privacy.push_back(privacy_row_of(budget, data.record.run));
+    data.delta = std::max(data.delta, budget.report.delta);
     if (!budget.report.rows.empty()) data.unit = to_string(budget.report.unit);
   }
   std::erase_if(budgets, [&data](const HospitalBudget& one) {
@@ -85,8 +86,8 @@ Result<std::string> shareable_report_of(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
   HIPPOCRYPT_TRY(const auto shared, load_shared_result(folder));
   if (shared) return result_page(*shared);
-  if (!has_no_ledgers(record) && !is_there(folder / "adapter" / federation::adapter_statement_file))
-    HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));  // refuses an older copy of a ledger
+  if (!is_there(folder / "adapter" / federation::adapter_statement_file))
+    HIPPOCRYPT_TRY_VOID(check_ledgers(folder, record));  // refuses an older copy of a ledger
   HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));
   SharedResult unscored{record.run, {}, history, state_model(history), std::nullopt};
   unscored.rounds = federation::rounds_held(record, folder);

@@ -10,21 +10,6 @@
 #include "federation/report/attendance.hpp"
 
 namespace hippocrypt::app {
-namespace {
-
-std::set<std::uint64_t> charged_rounds(std::span<const privacy::BudgetReportRow> rows,
-                                       const std::string& run) {
-  std::set<std::uint64_t> rounds;
-  for (const privacy::BudgetReportRow& row : rows) {
-    if (row.run != run) continue;
-    // The rounds begin again if an earlier run on the account had the same name.
-    if (row.round == 1 && rounds.size() > 1) rounds.clear();
-    rounds.insert(row.round);
-  }
-  return rounds;
-}
-
-}  // namespace
 
 std::vector<PaidRounds> paid_rounds(const federation::RunRecord& record,
                                     const LedgerRounds& ledgers,
@@ -36,7 +21,7 @@ std::vector<PaidRounds> paid_rounds(const federation::RunRecord& record,
     const auto own = ledgers.find(hospital.name);
     std::optional<std::size_t> paid;
     if (own != ledgers.end() && !hospital.ledger.empty() && federation::is_private(record)) {
-      const auto charged = charged_rounds(own->second, record.run);
+      const std::set<std::uint64_t>& charged = own->second;
       // With shared noise, a hospital is also in the sums to which it sent noise alone.
       std::erase_if(counted, [&charged](std::uint32_t round) { return !charged.contains(round); });
       paid = charged.size();

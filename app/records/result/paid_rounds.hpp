@@ -3,17 +3,18 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
-#include "privacy/ledger/budget_report.hpp"
 
 namespace hippocrypt::app {
 
-using LedgerRounds = std::map<std::string, std::span<const privacy::BudgetReportRow>>;
+/// Holds the rounds of one run that each hospital's ledger has charged.
+using LedgerRounds = std::map<std::string, std::set<std::uint64_t>>;
 
 struct PaidRounds {
   std::string hospital;
@@ -21,7 +22,7 @@ struct PaidRounds {
   std::size_t counted = 0, late = 0;
 };
 
-/// Returns one for each hospital of the record. `ledgers` has the rows of those that are here.
+/// Returns one for each hospital of the record. `ledgers` has those that are here.
 std::vector<PaidRounds> paid_rounds(const federation::RunRecord& record,
                                     const LedgerRounds& ledgers,
                                     const federation::metrics::Metrics& metrics);

@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <span>
 
 #include "federation/adapter/adapter_record.hpp"
+#include "task/config/name_list.hpp"
 #include "task/config/public_text.hpp"
 
 namespace hippocrypt::app {
@@ -37,14 +39,16 @@ NamedLabels named_labels(const task::TaskConfig& task) {
   };
   for (std::size_t i = 0; i < task.labels.size(); ++i) add(task.labels[i], label_name(task, i));
   NamedLabels named;
-  for (std::size_t added = 0; const std::string& entry : *task.names) {
-    constexpr std::string_view separator = ": ";
-    const std::size_t end = entry.find(separator);
-    const std::string label = entry.substr(0, end);
-    const bool is_of_label = end != std::string::npos && names_of.contains(label);
-    const std::string name = is_of_label ? entry.substr(end + separator.size()) : "";
-    if (is_of_label && repeats_label(label, name)) continue;
-    if (is_of_label && added++ < most_listed_texts) {
+  std::size_t added = 0;
+  for (const auto& [entry, parsed] : std::views::zip(*task.names, parsed_names(task))) {
+    if (!parsed || parsed->is_of_field) {
+      named.other_names.push_back(entry);
+      continue;
+    }
+    const std::string& label = task.labels[parsed->label];
+    const std::string name = fmt::format("{0}{1}{0}", parsed->is_pattern ? "/" : "", parsed->text);
+    if (repeats_label(label, name)) continue;
+    if (added++ < most_listed_texts) {
       add(label, name);
     } else {
       named.other_names.push_back(entry);

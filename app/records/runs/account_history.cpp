@@ -21,10 +21,10 @@ using nlohmann::ordered_json;
 
 /// Returns the runs in the order of their last charges.
 std::vector<AccountRun> runs_in_cohort(const privacy::BudgetReport& report) {
-  std::map<std::string, AccountRun> by_name;
+  std::map<std::uint64_t, AccountRun> by_start;
   for (const privacy::BudgetReportRow& event : report.history) {
     if (!event.is_charge()) continue;
-    AccountRun& run = by_name.try_emplace(event.run, AccountRun{event.run}).first->second;
+    AccountRun& run = by_start.try_emplace(event.run_start, AccountRun{event.run}).first->second;
     if (event.kind == privacy::AccountEvent::round) {
       run.rounds = std::max(run.rounds, event.round);
       run.steps += event.steps;
@@ -32,8 +32,8 @@ std::vector<AccountRun> runs_in_cohort(const privacy::BudgetReport& report) {
     run.last_charge = event;
   }
   std::vector<AccountRun> runs;
-  runs.reserve(by_name.size());
-  for (auto& [name, run] : by_name) runs.push_back(std::move(run));
+  runs.reserve(by_start.size());
+  for (auto& [start, run] : by_start) runs.push_back(std::move(run));
   std::ranges::sort(runs, {}, [](const AccountRun& run) { return run.last_charge.id; });
   return runs;
 }

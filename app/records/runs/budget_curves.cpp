@@ -9,34 +9,26 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/public_curve.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-/// The steps with the least noise come first, so that no schedule costs more at any round.
 std::vector<privacy::LedgerRow> planned_rows(const federation::RunRecord& record,
-                                             privacy::RunBound bound, privacy::PrivacyUnit unit,
-                                             std::uint64_t rounds) {
-  const std::uint64_t per_round = record.steps_per_round;
-  const std::uint64_t steps = std::min(rounds, privacy::max_ledger_rows / 2) * per_round;
-  std::ranges::sort(bound.training);
+                                             const privacy::RunBound& bound,
+                                             privacy::PrivacyUnit unit, std::uint64_t rounds) {
   std::vector<privacy::LedgerRow> rows;
-  std::uint64_t done = 0;
-  for (auto [noise, left] : bound.training) {
-    while (left > 0 && done < steps) {
-      privacy::LedgerEntry entry;
-      entry.run = record.run;
-      entry.unit = unit;
-      entry.delta = record.delta;
-      entry.round = done / per_round + 1;
-      entry.steps = std::min(left, per_round - done % per_round);
-      entry.sampling_rate = bound.sampling_rate;
-      entry.noise_multiplier = noise;
-      entry.sharing = bound.sharing;
-      left -= entry.steps;
-      done += entry.steps;
-      rows.push_back({.id = rows.size() + 1, .entry = std::move(entry)});
-    }
+  for (const auto& [round, steps] : planned_steps(bound, rounds, record.steps_per_round)) {
+    privacy::LedgerEntry entry;
+    entry.run = record.run;
+    entry.unit = unit;
+    entry.delta = record.delta;
+    entry.round = round;
+    entry.steps = steps.steps;
+    entry.sampling_rate = steps.sampling_rate;
+    entry.noise_multiplier = steps.noise_multiplier;
+    entry.sharing = bound.sharing;
+    rows.push_back({.id = rows.size() + 1, .entry = std::move(entry)});
   }
   return rows;
 }

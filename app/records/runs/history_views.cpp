@@ -7,6 +7,7 @@
 
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
 
@@ -38,6 +39,12 @@ nlohmann::ordered_json history_json(const privacy::BudgetReport& report) {
     if (report.collusion) json["collusion_epsilon"] = event.collusion_epsilon;
   }
   return events;
+}
+
+std::string spent_cell_of(const privacy::BudgetReportRow& event,
+                          std::optional<privacy::Collusion> second) {
+  if (second) second->epsilon = event.collusion_epsilon;
+  return privacy::spent_cell({event.epsilon, second});
 }
 
 std::string left_cell(const privacy::BudgetReportRow& event) {

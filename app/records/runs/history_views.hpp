@@ -19,6 +19,11 @@ void add_limit(nlohmann::ordered_json& object, const std::optional<double>& limi
 /// Returns [{event, run, round, steps, epsilon, delta, limit, left, time, ...}].
 nlohmann::ordered_json history_json(const privacy::BudgetReport& report);
 
+/// Returns the epsilon after the event as a cell of a table, with the second one if the account
+/// has one.
+std::string spent_cell_of(const privacy::BudgetReportRow& event,
+                          std::optional<privacy::Collusion> second);
+
 /// Returns what was left of the limit of the event's time, as a cell of a table.
 std::string left_cell(const privacy::BudgetReportRow& event);
 

@@ -9,13 +9,9 @@ namespace hippocrypt::app {
 nlohmann::ordered_json rounds_json(const federation::RunRecord& record,
                                    std::span<const HospitalBudget> budgets,
                                    const federation::metrics::Metrics& metrics) {
-  LedgerRounds ledgers;
-  for (const HospitalBudget& one : budgets)
-    ledgers[one.name] =
-        one.report.after_run(record.run) ? one.report.rows : LedgerRounds::mapped_type{};
   const auto attendance = attendance_in(metrics);
   auto list = nlohmann::ordered_json::array();
-  for (const PaidRounds& rounds : paid_rounds(record, ledgers, metrics)) {
+  for (const PaidRounds& rounds : paid_rounds(record, ledger_rounds(record, budgets), metrics)) {
     list.push_back({{"name", rounds.hospital},
                     {"rounds_paid", or_null(rounds.paid)},
                     {"rounds_counted", rounds.counted},

@@ -60,22 +60,31 @@ privacy::BudgetReport untouched(const federation::HospitalRecord& hospital,
   return nothing;
 }
 
-/// Whether the ledger is still the one that the run charged. Errors: tampered.
-Status check_own_head(const std::filesystem::path& run_folder, const std::string& hospital,
-                      const privacy::Ledger& ledger) {
-  const auto path = federation::ledger_head_of(run_folder, hospital);
-  const auto head = privacy::read_head(path);
-  if (!head) return {};
-  return privacy::check_head(ledger.rows(), *head, "when " + path.string() + " was written");
+bool has_no_ledger_yet(const std::filesystem::path& run_folder,
+                       const federation::HospitalRecord& hospital) {
+  return hospital.steps == 0 && !is_there(run_folder / hospital.ledger);
+}
+
+/// Errors: those of Ledger::open_to_read; tampered, if it is not the ledger that the run charged.
+Result<privacy::Ledger> open_charged_ledger(const std::filesystem::path& run_folder,
+                                            const federation::HospitalRecord& hospital) {
+  HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::open_to_read(run_folder / hospital.ledger));
+  const auto path = federation::ledger_head_of(run_folder, hospital.name);
+  if (const auto head = privacy::read_head(path)) {
+    HIPPOCRYPT_TRY_VOID(
+        privacy::check_head(ledger.rows(), *head, "when " + path.string() + " was written"));
+  }
+  return ledger;
 }
 
 Result<privacy::BudgetReport> report_of_rows(std::span<const privacy::LedgerRow> rows,
                                              const federation::HospitalRecord& hospital,
-                                             const federation::RunRecord& record) {
-  HIPPOCRYPT_TRY(auto report,
-                 privacy::budget_report(
-                     rows, unit_of_run(record, rows), record.delta, hospital.budget,
-                     {hospital.collusion_budget, privacy::cohorts_or_first(record.cohorts)}));
+                                             const federation::RunRecord& record,
+                                             privacy::Figures figures) {
+  HIPPOCRYPT_TRY(auto report, privacy::budget_report(
+                                  rows, unit_of_run(record, rows), record.delta, hospital.budget,
+                                  {hospital.collusion_budget,
+                                   privacy::cohorts_or_first(record.cohorts), figures}));
   // A row of an earlier release has no limit, but a run knows the one that it had itself.
   for (auto* events : {&report.history, &report.rows}) {
     for (privacy::BudgetReportRow& event : *events) {
@@ -88,29 +97,29 @@ Result<privacy::BudgetReport> report_of_rows(std::span<const privacy::LedgerRow>
 Result<HospitalBudget> read_budget(const std::filesystem::path& run_folder,
                                    const federation::RunRecord& record,
                                    const federation::HospitalRecord& hospital, AccountTime until) {
-  const auto path = run_folder / hospital.ledger;
-  if (hospital.steps == 0 && !is_there(path))
+  if (has_no_ledger_yet(run_folder, hospital))
     return HospitalBudget{hospital.name, untouched(hospital, record)};
-  HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
-  HIPPOCRYPT_TRY_VOID(check_own_head(run_folder, hospital.name, ledger));
+  HIPPOCRYPT_TRY(const auto ledger, open_charged_ledger(run_folder, hospital));
   const auto rows = ledger.rows();
-  const auto [own, has_charged] = federation::rows_of_run(rows, run_folder, record.run, hospital);
+  const federation::RunRows own = federation::rows_of_run(rows, run_folder, record.run, hospital);
+  const auto shown = until == AccountTime::today ? rows : own.until_end;
   HospitalBudget budget{hospital.name, {}, std::nullopt, ledger.head_hash()};
   privacy::BudgetReport& report = budget.report;
-  HIPPOCRYPT_TRY(report, report_of_rows(rows, hospital, record));
+  HIPPOCRYPT_TRY(report, report_of_rows(shown, hospital, record, privacy::Figures::of_all_events));
   std::vector<std::string> other_cohorts = std::move(report.other_cohorts);
-  if (report.history.empty()) {
-    report = untouched(hospital, record);
-  } else if (until == AccountTime::end_of_run && report.history.back().id > own.size()) {
-    privacy::BudgetReportRow today = report.history.back();
-    HIPPOCRYPT_TRY(report, report_of_rows(own, hospital, record));
-    report.today = std::move(today);
+  if (report.history.empty()) report = untouched(hospital, record);
+  if (shown.size() < rows.size()) {
+    HIPPOCRYPT_TRY(auto today,
+                   report_of_rows(rows, hospital, record, privacy::Figures::of_last_event));
+    other_cohorts = std::move(today.other_cohorts);
+    if (!today.history.empty() && today.history.back().id > shown.size())
+      report.today = today.history.back();
   }
   report.other_cohorts = std::move(other_cohorts);
-  report.last_row_of_run = has_charged ? own.size() : 0;
+  report.last_row_of_run = own.has_charged() ? own.until_end.size() : 0;
   const auto& charged = report.rows.empty() ? report.evaluation.rows : report.rows;
   if (!charged.empty()) budget.last = rows[charged.back().id - 1].entry;
-  HIPPOCRYPT_TRY_VOID(add_home_records(path, rows, report));
+  HIPPOCRYPT_TRY_VOID(add_home_records(run_folder / hospital.ledger, rows, report));
   return budget;
 }
 
@@ -157,6 +166,22 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
     HIPPOCRYPT_TRY(budgets.emplace_back(), read_budget(run_folder, record, hospital, until));
   }
   return budgets;
+}
+
+Status check_ledgers(const std::filesystem::path& run_folder, const federation::RunRecord& record) {
+  for (const auto& hospital : record.hospitals) {
+    if (hospital.ledger.empty() || has_no_ledger_yet(run_folder, hospital)) continue;
+    HIPPOCRYPT_TRY_VOID(open_charged_ledger(run_folder, hospital));
+  }
+  return {};
+}
+
+LedgerRounds ledger_rounds(const federation::RunRecord& record,
+                           std::span<const HospitalBudget> budgets) {
+  LedgerRounds ledgers;
+  for (const HospitalBudget& one : budgets)
+    ledgers[one.name] = one.report.rounds_of_run(record.run);
+  return ledgers;
 }
 
 ordered_json to_json(const privacy::EvaluationSpending& spending) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "app/records/result/paid_rounds.hpp"
 #include "base/sha256.hpp"
 #include "federation/common/run_record.hpp"
 #include "hippocrypt/result.hpp"
@@ -34,6 +35,12 @@ enum class AccountTime { end_of_run, today };
 Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& run_folder,
                                                  const federation::RunRecord& record,
                                                  AccountTime until = AccountTime::end_of_run);
+
+/// Verifies the ledgers as read_budgets does, and computes nothing.
+Status check_ledgers(const std::filesystem::path& run_folder, const federation::RunRecord& record);
+
+LedgerRounds ledger_rounds(const federation::RunRecord& record,
+                           std::span<const HospitalBudget> budgets);
 
 /// {delta, hospitals[{name, budget, epsilon, epsilon_rdp, epsilon_pld, rounds_left, after_run,
 /// rounds[{round, q, sigma, steps, epsilon, epsilon_rdp, epsilon_pld}], history}]}; epsilon is the

@@ -68,9 +68,7 @@ Result<StoredResult> read_result(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
   result.statement = statement_of_run(result.record, folder);
   result.curve = learning_curve(metrics, result.record);
-  LedgerRounds ledgers;
-  for (const HospitalBudget& one : result.budgets) ledgers[one.name] = one.report.rows;
-  result.rounds = paid_rounds(result.record, ledgers, metrics);
+  result.rounds = paid_rounds(result.record, ledger_rounds(result.record, result.budgets), metrics);
   std::set<std::string> seen;
   for (const federation::metrics::Line& line : metrics.lines) {
     if (const auto* start = std::get_if<events::RunStart>(&line.event)) {

@@ -29,8 +29,8 @@ void state_rows(const RunRows& own, StatedRun& run, StatedHospital& hospital) {
   for (const auto& row : rows) {
     if (!privacy::spends_budget(row.entry)) continue;
     unit = row.entry.unit;
-    if (own.has_charged && row.entry.run == run.run && privacy::is_dp_sgd(row.entry))
-      hospital.steps += row.entry.steps;
+    const bool is_own = own.has_charged() && row.id >= own.first_row && row.entry.run == run.run;
+    if (is_own && privacy::is_dp_sgd(row.entry)) hospital.steps += row.entry.steps;
   }
   if (hospital.steps > 0) run.unit = to_string(unit);
   const privacy::StepCounts counts = privacy::count_steps(rows);
@@ -42,7 +42,8 @@ void state_rows(const RunRows& own, StatedRun& run, StatedHospital& hospital) {
   if (hospital.no_noise) return;
   const auto report =
       privacy::budget_report(rows, unit, run.delta, std::numeric_limits<double>::infinity(),
-                             {.cohorts = privacy::cohorts_or_first(run.cohorts)});
+                             {.cohorts = privacy::cohorts_or_first(run.cohorts),
+                              .figures = privacy::Figures::of_last_event});
   if (!report || !std::isfinite(report->spent.epsilon)) return;
   hospital.epsilon = report->spent.epsilon;
   hospital.collusion = report->collusion;

@@ -13,7 +13,9 @@ namespace hippocrypt::federation {
 struct RunRows {
   /// These are the rows up to the run's last charge, or all of them if it has charged nothing.
   std::span<const privacy::LedgerRow> until_end;
-  bool has_charged = false;
+  std::uint64_t first_row = 0;  ///< is the ID of the run's first charge, or 0 without one
+
+  bool has_charged() const { return first_row > 0; }
 };
 
 /// Another run of the same name, which was deleted or is in another folder, is not taken for this
