@@ -61,6 +61,8 @@ struct Note {
   /// patient is the case, and empty if the note is a case of its own.
   std::string case_id = {};
   bool is_uncoded = false;  ///< its labels are unknown, which differs from having none
+  /// The right answer to its last input is nothing: `text`, or the last turn, is empty.
+  bool has_blank_answer = false;
 
   /// Compares all but the line and the two lists that reading options give.
   bool operator==(const Note& other) const;

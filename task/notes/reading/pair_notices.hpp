@@ -8,6 +8,9 @@
 
 namespace hippocrypt::notes {
 
+inline constexpr Finding unknown_answers{"unknown_answers",
+                                         "inputs left out, as their answer is blank", true};
+inline constexpr Finding blank_answers{"blank_answers", "blank answers, which mean none"};
 inline constexpr Finding rejected_answers{
     "rejected_answers", "answers left out, as their label is false (--label none keeps them)",
     true};

@@ -299,6 +299,17 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   return keep(std::move(note), origin);
 }
 
+Result<bool> NoteSource::take_without_answer(Record& record, std::size_t line,
+                                             const Error& missing) {
+  record.names.push_back(options().answer.empty() ? "output" : options().answer);
+  record.values.emplace_back();
+  const auto choice = catalogue.finder().choose(record.names);
+  if (!choice) return false;
+  if (!missing_answer_) missing_answer_ = at(line, missing);
+  HIPPOCRYPT_TRY_VOID(take(*choice, record, line));
+  return true;
+}
+
 Status NoteSource::add_note(Note note) {
   if (is_switched_off(options().patient)) note.patient_id.clear();
   if (is_switched_off(options().note)) note.note_id.clear();

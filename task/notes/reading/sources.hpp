@@ -69,6 +69,9 @@ class NoteSource {
   /// text, or no word of the assistant. The error lacks file and line, which `at` adds. Errors:
   /// those of add_note and compose_chat.
   Status take(const FieldChoice& choice, Record& record, std::size_t line);
+  /// Takes a record for which no fields could be chosen as an input with a blank answer. Returns
+  /// false if it has no input either. If all records lack their answer, finish() returns `missing`.
+  Result<bool> take_without_answer(Record& record, std::size_t line, const Error& missing);
   /// Takes a note of a format that has no fields to choose. The caller sets `note.line`. Errors:
   /// malformed (an id that is too long or has control characters, an unknown split), limit_exceeded
   /// (max_notes), invalid_config (a wrong option, an id that patient_pattern does not match).
@@ -167,6 +170,7 @@ class NoteSource {
   FieldNames side_names_;  // of the first plain ID and the first label that SideFields gave
   /// The error of a value that is no ID, which stands unless its field turns out to hold prose.
   std::optional<Error> unfit_patient_;
+  std::optional<Error> missing_answer_;
   bool are_ids_numbers_ = false;
   std::uint32_t records_ = 0;
 };
