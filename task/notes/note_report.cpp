@@ -157,7 +157,7 @@ std::string describe_patients(const NoteFileReport& report) {
 std::vector<std::string> describe(const NoteFileReport& report, FileNames file_names) {
   const bool shows_names = file_names == FileNames::shown;
   std::vector<std::string> out{fmt::format("{} in {}{}", format_words(report),
-                                           to_string(report.encoding), container_words(report))};
+                                           report.encoding, container_words(report))};
   if (report.format != NoteFormat::folder && report.format != NoteFormat::supplied) {
     if (std::string used = fields_used(report.fields); !used.empty())
       out.push_back(std::move(used));

@@ -10,7 +10,6 @@
 
 #include "hippocrypt/notice.hpp"
 #include "task/notes/origin_marks.hpp"
-#include "task/notes/reading/encoding.hpp"
 
 namespace hippocrypt::notes {
 
@@ -45,6 +44,7 @@ struct Finding {
   bool is_loss = false;    ///< something was left out, so every command warns of it
   /// Releases up to 522d9b0 read such notes differently, so that their runs cannot resume.
   bool changes_reading = false;
+  bool differs_in_earlier_run = false;  ///< ReadOptions::is_of_earlier_run gives other notes
 };
 
 struct FindingCount {
@@ -76,7 +76,7 @@ struct NoteFileReport {
   /// Of a folder or an archive, that of its exports; `folder` if it holds single texts.
   NoteFormat format = NoteFormat::json_lines;
   std::string container;  ///< "gzip", "zip", "tar and gzip", "folder"; empty for a plain file
-  Encoding encoding = Encoding::utf8;
+  std::string encoding = "UTF-8";
   char separator = '\0';  ///< of a table; '\0' also where it has one column
   FieldNames fields;
   std::vector<std::string> ignored;        ///< other fields

@@ -321,6 +321,7 @@ Result<NoteFile> NoteSource::finished_file(std::size_t notes) {
 
 Result<NoteFile> NoteSource::finish() {
   if (!option_status_) return in_file(path, option_status_.error());
+  if (missing_answer_ && catalogue.used().text.empty()) return *missing_answer_;
   if (batches != nullptr && batches->has_begun()) return finish_batches();
   HIPPOCRYPT_TRY_VOID(clinical->hand_over());
   gathered_.close();
