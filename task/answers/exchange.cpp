@@ -1,5 +1,6 @@
 #include "task/answers/exchange.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/trim.hpp"
@@ -24,12 +25,15 @@ std::vector<notes::Turn> turns_of(const notes::Note& note, const TaskConfig& tas
 Exchange last_exchange(const notes::Note& note, const TaskConfig& task) {
   std::vector<notes::Turn> turns = turns_of(note, task);
   Exchange exchange;
-  for (; !turns.empty() && turns.back().role != notes::Role::user; turns.pop_back()) {
+  while (!exchange.has_answer && !turns.empty() && turns.back().role != notes::Role::user) {
     notes::Turn& last = turns.back();
-    if (last.role == notes::Role::assistant && last.is_learned)
-      exchange.reference = std::move(last.text);
+    exchange.has_answer = last.role == notes::Role::assistant && last.is_learned &&
+                          (!last.text.empty() || note.has_blank_answer);
+    if (exchange.has_answer) exchange.reference = std::move(last.text);
+    turns.pop_back();
   }
-  if (turns.empty() || turns.back().text.empty()) return {};
+  const auto question = std::ranges::find_last(turns, notes::Role::user, &notes::Turn::role);
+  if (question.empty() || question.front().text.empty()) return {};
   for (notes::Turn& turn : turns)
     exchange.asked.push_back({std::string{to_string(turn.role)}, std::move(turn.text)});
   return exchange;

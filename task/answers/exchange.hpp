@@ -14,15 +14,17 @@ using Messages = std::vector<model::ChatMessage>;
 
 /// Holds what a model is asked about a note, and what it should answer.
 struct Exchange {
-  Messages asked;              ///< ends with the user's last message
-  std::string reference = {};  ///< empty: the note has no answer to learn or to score against
+  Messages asked;              ///< all that precedes the answer, as in training
+  std::string reference = {};  ///< the answer to learn and to score against
+  bool has_answer = false;     ///< An empty reference is then the answer "none".
 };
 
 /// Returns the turns of a conversation, the two of a pair, or a plain text as the user's turn.
 /// Their texts have line feeds, and no outer white space.
 std::vector<notes::Turn> turns_of(const notes::Note& note, const TaskConfig& task);
 
-/// Returns the note's last question. `asked` is empty if that is blank.
+/// Returns the note's last question with its last learned answer. `asked` is empty if the question
+/// is blank.
 Exchange last_exchange(const notes::Note& note, const TaskConfig& task);
 
 /// Returns a user's message without outer white space, and without the template's own words where
