@@ -107,7 +107,7 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient, bool cou
   const std::string completion{note.has_facts() ? "" : without_outer_spaces(completion_of(note))};
   ++notes_;
   uncoded_notes_ += note.is_uncoded ? 1U : 0U;
-  if (note.has_facts() || !completion.empty()) {
+  if (note.has_facts() || note.has_blank_answer || !completion.empty()) {
     add_prompt(note);
     prompts_.add(once);
     if (!note.has_facts()) ++free_answers_;

@@ -47,11 +47,15 @@ Result<ResolvedRun> with_note_sources(ResolvedRun run, const NoteSources& source
     const auto found = sources.find(hospital.name);
     if (found == sources.end()) continue;
     hospital.notes.clear();
-    hospital.note_fields = {.annotated = hospital.note_fields.annotated};
+    const notes::ReadOptions given = hospital.note_fields;
+    hospital.note_fields = {.annotated = given.annotated, .uncoded = given.uncoded};
+    const notes::ReadOptions reading{.uncoded = given.uncoded,
+                                     .asked = {.reads_inputs = run.config.task.writes_answers()},
+                                     .is_of_earlier_run = given.is_of_earlier_run};
     const std::string name = hospital.notes_name();
     HIPPOCRYPT_TRY(auto supplied, guarded_call(name, [&] { return found->second->read(); }));
     HIPPOCRYPT_TRY(run.notes.by_hospital[hospital.name],
-                   notes::read_supplied_notes(std::move(supplied), name));
+                   notes::read_supplied_notes(std::move(supplied), name, reading));
     notes::declare_annotated(run.notes.by_hospital[hospital.name].notes,
                              hospital.note_fields.annotated);
   }

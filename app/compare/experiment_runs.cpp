@@ -85,8 +85,10 @@ Status pool_hospitals(federation::FederationConfig& config, federation::RunNotes
   const double budget = config.budget_of(config.hospitals.front());
   keep_only(config, {.name = config.run.name, .notes = file, .budget = budget});
   // The notes have been read with each hospital's options, and must come back as they are.
-  config.hospitals.front().note_fields = {
-      .patient = "patient_id", .similar_ids = "different", .markup = "keep"};
+  config.hospitals.front().note_fields = {.patient = "patient_id",
+                                          .similar_ids = "different",
+                                          .markup = "keep",
+                                          .uncoded = config.task.writes_answers() ? "none" : ""};
   read_for_task(config.task, config.hospitals.front().note_fields);
   config.privacy.patients *= count;
   config.training.notes *= count;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/text.hpp"
 #include "task/notes/case_report.hpp"
@@ -25,11 +26,23 @@ constexpr Question answer_question{
 constexpr Question patient_question{"--patient",
                                     "Which field holds the patient ID? (empty: take another file)"};
 
-Result<std::string> ask_about_uncoded(const notes::CaseReport& cases, const Dialogue& user) {
-  const std::string question = fmt::format(
+/// Returns the question about blank answers or cases without labels, or none if nothing is open.
+std::string uncoded_question(const notes::NoteFileReport& report) {
+  if (const std::size_t blank = report.count_of(notes::unsettled_answers.key)) {
+    return fmt::format(
+        "{} of {} answers are blank. Type unknown if they are not known, which leaves them out, or "
+        "none if the model should answer with nothing.",
+        blank, blank + report.notes);
+  }
+  const notes::CaseReport& cases = report.cases;
+  if (!std::ranges::contains(cases.warnings | std::views::keys, "uncoded_cases")) return {};
+  return fmt::format(
       "{} of {} cases have no label. Type unknown if they are not coded yet, which leaves them "
       "out, or none if no code applies to them.",
       cases.uncoded, cases.cases);
+}
+
+Result<std::string> ask_about_uncoded(const std::string& question, const Dialogue& user) {
   for (;;) {
     HIPPOCRYPT_TRY(const std::string answer, user.ask({"--uncoded", question.c_str()}));
     if (lower(answer) == "unknown" || lower(answer) == "none") return lower(answer);
@@ -41,9 +54,10 @@ Result<notes::NoteFile> read_and_show_cases(NotesSource& source, const Dialogue&
   HIPPOCRYPT_TRY(auto file, notes::read_notes(source.path, source.fields));
   HIPPOCRYPT_TRY_VOID(notes::check_labels_are_settled(file.report, source.path));
   const std::vector<Notice> warnings = notes::case_warnings(file.report, source.path);
-  if (user.has_person && std::ranges::count(warnings, "uncoded_cases", &Notice::code) > 0) {
-    HIPPOCRYPT_TRY(source.fields.uncoded,
-                   ask_about_uncoded(std::exchange(file, {}).report.cases, user));
+  if (const std::string question = uncoded_question(file.report);
+      user.has_person && !question.empty()) {
+    file = {};
+    HIPPOCRYPT_TRY(source.fields.uncoded, ask_about_uncoded(question, user));
     return read_and_show_cases(source, user);
   }
   for (const std::string& line : notes::describe_join(file.report))
@@ -89,7 +103,8 @@ Status survey_source(NotesSource& source, const Dialogue& user, NotesSurvey& sur
         notes::positions_by_patient(file.notes, notes::Split::heldout).size();
     for (const notes::Note& note : file.notes) {
       survey.spellings.insert(note.known().labels.begin(), note.known().labels.end());
-      if (note.known().labels.empty() && note.is_plain()) ++survey.unlabelled_notes;
+      if (note.known().labels.empty() && (note.is_plain() || note.has_blank_answer))
+        ++survey.unlabelled_notes;
     }
     survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     const auto trained = std::ranges::count(file.notes, notes::Split::train, &notes::Note::split);

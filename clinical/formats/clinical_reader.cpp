@@ -22,9 +22,11 @@ Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes)
                     {.patient = NamePair{options.patient}.right,
                      .note = NamePair{options.note}.right,
                      .line = "none",
+                     .encoding = options.encoding,
                      .quotes = options.quotes,
                      .sheet = are_notes_workbook ? "" : options.sheet,
-                     .needs_patients = options.needs_patients},
+                     .needs_patients = options.needs_patients,
+                     .is_of_earlier_run = options.is_of_earlier_run},
                     &labels};
   HIPPOCRYPT_TRY_VOID(read_path_records(source));
   for (const auto& [finding, count] : source.report.findings) notes.report.count(finding, count);
@@ -55,6 +57,10 @@ class CombinedReader final : public ClinicalReader {
   }
 
   bool wants(std::string_view name) const override { return cases_.wants(name); }
+  bool joins_on(std::string_view name) const override {
+    const LabelFile* rows = source_.label_rows;
+    return may_join_on(rows != nullptr ? rows->options() : source_.options(), name);
+  }
   std::string pack(std::span<const std::string> names,
                    std::span<const std::string> values) override {
     return cases_.pack(names, values);

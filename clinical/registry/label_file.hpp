@@ -29,6 +29,7 @@ class LabelFile {
   /// Takes a row or an object. Errors: limit_exceeded.
   Status add(std::span<const std::string> names, std::span<const std::string> values,
              std::size_t line);
+  const ReadOptions& options() const { return options_; }
   const std::vector<std::string>& columns() const { return columns_.names(); }
   /// Returns whether rows are named by a column such as "id", which the notes may have too.
   bool has_plain_ids() const;

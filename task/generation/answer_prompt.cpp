@@ -250,7 +250,9 @@ Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer
                                                          .contents = {{0, answer.size()}},
                                                          .source = codec.chat->own}));
   } else {
-    HIPPOCRYPT_TRY(tokens, codec.encode(is_plain ? plain_answer(codec.task, answer) : answer));
+    HIPPOCRYPT_TRY(
+        tokens,
+        codec.encode(is_plain && !answer.empty() ? plain_answer(codec.task, answer) : answer));
   }
   if (const auto end = end_of_answer(codec)) tokens.push_back(*end);
   return tokens;

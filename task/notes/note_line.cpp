@@ -22,7 +22,7 @@ Status check_conversation(const Note& note) {
   if (!note.text.empty() || !note.prompt.empty()) {
     return malformed("a note has messages or a text, not both");
   }
-  if (has_answer(note.turns)) return {};
+  if (has_answer(note.turns) || note.has_blank_answer) return {};
   return malformed(
       "no message is from the assistant, so there is nothing to learn; leave the note out");
 }
@@ -33,7 +33,7 @@ Status check_note(const Note& note) {
     return malformed("a note needs note_id and speciality");
   }
   if (!note.turns.empty()) return check_conversation(note);
-  if (note.has_facts() || !is_blank(note.text)) return {};
+  if (note.has_facts() || note.has_blank_answer || !is_blank(note.text)) return {};
   return malformed("the note has no text; leave it out");
 }
 

@@ -59,8 +59,9 @@ Status take_supplied(hippocrypt::Note note, std::size_t number, NoteSource& sour
 }  // namespace
 
 Result<NoteFile> read_supplied_notes(std::vector<hippocrypt::Note> supplied,
-                                     const std::string& name) {
-  NoteSource source{name, {.patient = "patient_id"}};
+                                     const std::string& name, ReadOptions options) {
+  options.patient = "patient_id";
+  NoteSource source{name, options};
   source.report.format = NoteFormat::supplied;
   source.report.lines = supplied.size();
   for (std::size_t i = 0; i < supplied.size(); ++i) {

@@ -13,6 +13,6 @@ namespace hippocrypt::notes {
 /// from 1. Errors: malformed (also a note without a patient ID), mismatch, limit_exceeded and
 /// invalid_config (similar IDs), as in read_notes.
 Result<NoteFile> read_supplied_notes(std::vector<hippocrypt::Note> supplied,
-                                     const std::string& name);
+                                     const std::string& name, ReadOptions options = {});
 
 }  // namespace hippocrypt::notes

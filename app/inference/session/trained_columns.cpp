@@ -36,6 +36,8 @@ void take_trained_columns(const ModelOptions& model, const std::string& file, Tr
     const std::string& named = hospital.note_fields.text;
     if (std::ranges::count(task->input_columns, named) == 0) take(named, reading.text);
     if (wants_answer) take(hospital.note_fields.answer, reading.answer);
+    if (!reading.answer.empty() && reading.uncoded.empty())
+      reading.uncoded = hospital.note_fields.uncoded;
   }
 }
 

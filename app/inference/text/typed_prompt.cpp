@@ -38,7 +38,7 @@ Result<notes::Note> note_of_messages(const task::Messages& messages, bool keeps_
   for (const model::ChatMessage& message : messages) {
     HIPPOCRYPT_TRY(const notes::Role role, role_of_message(message));
     std::string text{task::after_byte_order_mark(message.content)};
-    if (!keeps_markup && !notes::convert_markup(text, unused)) {
+    if (!keeps_markup && role != notes::Role::assistant && !notes::convert_markup(text, unused)) {
       return Error{Errc::malformed,
                    "the RTF or HTML of the input cannot be converted; give it as plain text"};
     }

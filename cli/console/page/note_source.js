@@ -2,7 +2,7 @@
 
 import { action, busy, button, bytes, confirmed, element, field, fields, fill, fold, hint, listIn, named, paragraph, problem, row, select, table, textBox, warning, whole, widthOf } from "./elements.js";
 import { markedText } from "./marked_text.js";
-import { registryOptions, registryView } from "./registry.js";
+import { registryOptions, registryView, uncodedQuestion } from "./registry.js";
 import { get, post, remove, upload } from "./server.js";
 
 export const practiceNotes = "data/hospitals/lakeview.jsonl";
@@ -115,8 +115,12 @@ export class NoteSource {
     return this.found?.cases.warnings.some(({ code }) => code === "uncoded_cases");
   }
 
+  get asksAboutBlanks() {
+    return !this.isInference && this.found?.blank_answers > 0 && !this.reading.uncoded;
+  }
+
   get isReady() {
-    return this.found !== null && !this.asksAboutUncoded && (this.isInference || this.found.names_patients || this.reading.patient === "none");
+    return this.found !== null && !this.asksAboutUncoded && !this.asksAboutBlanks && (this.isInference || this.found.names_patients || this.reading.patient === "none");
   }
 
   /** Reads the notes again if the options have changed, and calls `changed` before and after. */
@@ -140,7 +144,7 @@ export class NoteSource {
 
   /** A table's rows do not depend on the chosen columns, so they are read only once. */
   async preview() {
-    const layout = JSON.stringify([this.reading.sheet, this.reading.quotes]);
+    const layout = JSON.stringify([this.reading.sheet, this.reading.quotes, this.reading.encoding]);
     if (this.known?.layout !== layout || this.columns.length === 0) this.known = { layout, ...await post("/api/notes/preview", this.request) };
     return this.known;
   }
@@ -155,10 +159,12 @@ export class NoteSource {
     const focused = this.view.contains(document.activeElement) && document.activeElement.name;
     fill(this.rows, Object.values(this.files).map((file) => hint(named(file), " is held out, as a split of these notes.")), previewTable(preview, this.path));
     fill(this.choices, options.filter(isMain).map((option) => this.optionField(option)));
-    fill(this.registry, registryView(this, found, (changes) => {
+    const set = (changes) => {
       Object.assign(this.reading, changes);
       this.refresh();
-    }));
+    };
+    fill(this.registry, registryView(this, found, set), !this.isInference && found.blank_answers > 0 && uncodedQuestion(`Blank answers: ${whole(found.blank_answers)}.`,
+      { unknown: "They are not known, so leave them out.", none: "Nothing applies, so teach the model to answer with nothing." }, this.reading, set));
     fill(this.more, options.filter((option) => !isMain(option)).map((option) => this.optionField(option)));
     fill(this.summary, !this.isReady && element("p", { class: "notice warn user-text" }, this.question(found)),
       this.found && summaryView(found, this.isInference));
@@ -167,6 +173,7 @@ export class NoteSource {
 
   question({ question }) {
     if (this.asksAboutUncoded) return "Say above what a case without any label means.";
+    if (this.asksAboutBlanks) return "Say above what a blank answer means.";
     if (!question) return "Choose the column with the patient ID, because the privacy guarantee is per patient.";
     if (this.known.needs_text && !this.reading.text && this.columns.length > 0) return "Choose the column with the text.";
     if (this.reading.label_file && !this.reading.label && optionsIn(question).has("label")) return "Choose the registry's columns to learn.";

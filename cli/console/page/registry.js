@@ -50,13 +50,18 @@ function noteType({ where = [] }, columns, set) {
   return fields(field("Choose notes by a column", column), field("with one of these values", values));
 }
 
-function joinView({ join, fields: counts, uncoded }, reading, set) {
+/** Asks what a blank means. `unknown` and `none` are the texts of the two choices. */
+export function uncodedQuestion(question, { unknown, none }, reading, set) {
   const answer = (value, text) => choice(element("input", { type: "radio", name: "uncoded", value, checked: reading.uncoded === value, onchange: () => set({ uncoded: value }) }), text);
+  return element("form", {}, paragraph(`${question} What does that mean?`), answer("unknown", unknown), answer("none", none));
+}
+
+function joinView({ join, fields: counts, uncoded }, reading, set) {
   const numbers = ["Values", "Cases without a value", "Cases with several"].map((name) => ({ name, css: "number" }));
   return [join.map((text) => element("p", { class: "user-text" }, `${text[0].toUpperCase()}${text.slice(1)}.`)),
     counts.length > 0 && table([{ name: "Field" }, ...numbers], counts.map(({ name, values, blank, several }) => [named(name), ...[values, blank, several].map(whole)]), { "aria-label": "Fields" }),
-    uncoded > 0 && element("form", {}, paragraph(`Cases without any label: ${whole(uncoded)}. What does that mean?`),
-      answer("unknown", "They are not coded yet, so leave them out."), answer("none", "No code applies, so teach that."))];
+    uncoded > 0 && uncodedQuestion(`Cases without any label: ${whole(uncoded)}.`,
+      { unknown: "They are not coded yet, so leave them out.", none: "No code applies, so teach that." }, reading, set)];
 }
 
 /** `summary` is the answer of /api/notes/summary, and `set` takes the reading options that have changed. */

@@ -13,6 +13,7 @@
 #include "task/example.hpp"
 #include "task/notes/case_report.hpp"
 #include "task/notes/note_file.hpp"
+#include "task/notes/reading/pair_notices.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::cli {
@@ -132,6 +133,11 @@ Json case_summary(const notes::NoteFile& file) {
           {"warnings", warnings}};
 }
 
+std::size_t count_blank_answers(const notes::NoteFileReport& report) {
+  return report.count_of(notes::unsettled_answers.key) +
+         report.count_of(notes::unknown_answers.key) + report.count_of(notes::blank_answers.key);
+}
+
 /// Returns what a run would say about the notes only once it has begun, or has ended.
 std::vector<std::string> training_warnings(const notes::NoteFileReport& report) {
   std::vector<std::string> warnings = report.doubts;
@@ -177,6 +183,7 @@ void add_training_summary(const std::string& path, const notes::NoteFile& file,
 Result<Json> preview_work(const Json& request) {
   const std::string path = text_in(request, "path");
   const notes::ReadOptions layout{.text = text_in(request, "text"),
+                                  .encoding = text_in(request, "encoding"),
                                   .quotes = text_in(request, "quotes"),
                                   .sheet = text_in(request, "sheet"),
                                   .needs_patients = false,
@@ -227,6 +234,7 @@ Result<Json> summary_work(const Json& request) {
                {"lengths", length_histogram(*file)},
                {"label_columns", columns},
                {"cases", case_summary(*file)},
+               {"blank_answers", count_blank_answers(report)},
                {"losses", describe_losses(report)},
                {"remarks", describe(report, notes::FileNames::shown)}};
   if (!report.pairs.answer.empty()) {

@@ -74,6 +74,8 @@ class AnnotationNames {
 inline constexpr std::string_view token_fields = "tokens words token word";
 /// Returns whether the text is "O", "B", "I", or a kind with a prefix such as "B-".
 bool is_token_tag(std::string_view text);
+/// Returns JSON for a list as pandas writes it into a cell: [(0, 4, 'Drug')] or ['a' 'b'].
+std::string json_of_python(std::string_view rest);
 
 struct PhraseFields {
   std::size_t text = 0, phrase = 0;
@@ -123,6 +125,7 @@ class ClinicalReader {
 
   /// Returns whether a field may choose notes, form their cases or label them.
   virtual bool wants(std::string_view name) const = 0;
+  virtual bool joins_on(std::string_view name) const = 0;  ///< as the ID or the date of a case
   /// Returns the values of such fields, for NoteOrigin::cells.
   virtual std::string pack(std::span<const std::string> names,
                            std::span<const std::string> values) = 0;

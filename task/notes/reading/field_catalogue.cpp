@@ -7,15 +7,15 @@
 
 #include "base/placeholders.hpp"
 #include "base/utf8.hpp"
+#include "task/notes/limits.hpp"
 
 namespace hippocrypt::notes {
 
 FieldCatalogue::Seen FieldCatalogue::look_up(const std::string& name) {
-  constexpr std::size_t most_names = 500;  // a hostile file may have a new one in every line
   const auto found = seen_.find(name);
   if (found != seen_.end()) return found->second;
   const Seen seen{finder_.role_of(name), rank_id_name(name).kind, seen_.size()};
-  if (seen_.size() < most_names) seen_.emplace(name, seen);
+  if (seen_.size() < max_columns) seen_.emplace(name, seen);  // Every line may have new names.
   return seen;
 }
 

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "task/notes/reading/charset.hpp"
 #include "task/notes/reading/markup/html_entities.hpp"
 #include "task/notes/reading/markup/html_tags.hpp"
 #include "task/notes/reading/markup/plain_text.hpp"
@@ -54,9 +53,8 @@ Result<std::string> without_markup(std::string_view text, MarkupForm form) {
   if (form == MarkupForm::rtf) return rtf_to_text(text);
   if (form == MarkupForm::escaped_rtf) return rtf_to_text(without_database_escapes(text));
   if (form == MarkupForm::tags) return html_to_text(text);
-  HIPPOCRYPT_TRY(const std::string utf8, to_utf8(text, ""));
   PlainText out;
-  out.add(decode_entities(utf8, EntityContext::plain_text));
+  out.add(decode_entities(text, EntityContext::plain_text));
   return std::move(out).finish();
 }
 

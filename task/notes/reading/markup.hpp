@@ -24,9 +24,7 @@ Markup find_markup(std::string_view text);
 /// page. Errors: unsupported (a code page that this system lacks), limit_exceeded (nesting).
 Result<std::string> rtf_to_text(std::string_view rtf);
 
-/// Returns the text of an HTML document or fragment as UTF-8. Bytes that are not UTF-8 are read in
-/// the charset that the document declares, or else in Windows-1252. Errors: unsupported (that
-/// charset), limit_exceeded.
+/// Returns the text of an HTML document or fragment, which is UTF-8. Errors: limit_exceeded.
 Result<std::string> html_to_text(std::string_view html);
 
 /// Converts `text` in place if it holds markup, and counts that in `report`. The result may be

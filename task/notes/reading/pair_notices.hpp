@@ -8,9 +8,23 @@
 
 namespace hippocrypt::notes {
 
+inline constexpr Finding unsettled_answers{
+    "without_answer",
+    "inputs left out, as their answer is blank (--uncoded none teaches the model to answer with "
+    "nothing, and --uncoded unknown confirms that they are left out)",
+    true};
 inline constexpr Finding unknown_answers{"unknown_answers",
-                                         "inputs left out, as their answer is blank", true};
-inline constexpr Finding blank_answers{"blank_answers", "blank answers, which mean none"};
+                                         "inputs left out, as their blank answer is unknown", true};
+inline constexpr Finding blank_answers{.key = "blank_answers",
+                                       .words = "blank answers that mean none",
+                                       .differs_in_earlier_run = true};
+inline constexpr Finding answer_markup{.key = "answer_markup",
+                                       .words = "answers that keep their RTF or HTML",
+                                       .differs_in_earlier_run = true};
+inline constexpr Finding markup_on_both_sides{
+    "markup_on_both_sides",
+    "answers that keep their RTF or HTML, while their input loses its own (give --markup keep if "
+    "they copy it from there)"};
 inline constexpr Finding rejected_answers{
     "rejected_answers", "answers left out, as their label is false (--label none keeps them)",
     true};

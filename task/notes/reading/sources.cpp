@@ -9,6 +9,7 @@
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "task/notes/case_report.hpp"
+#include "task/notes/facts.hpp"
 #include "task/notes/note_line.hpp"
 #include "task/notes/prompt_pair.hpp"
 #include "task/notes/reading/chat_messages.hpp"
@@ -16,6 +17,7 @@
 #include "task/notes/reading/gathering/note_rows.hpp"
 #include "task/notes/reading/gathering/splits.hpp"
 #include "task/notes/reading/markup.hpp"
+#include "task/notes/reading/pair_notices.hpp"
 #include "task/notes/reading/patient_id.hpp"
 
 namespace hippocrypt::notes {
@@ -40,16 +42,52 @@ Status check_source_options(const ReadOptions& options) {
   return {};
 }
 
-Status convert_note_markup(Note& note, NoteFileReport& report) {
-  for (Turn& turn : note.turns) HIPPOCRYPT_TRY_VOID(convert_markup(turn.text, report));
+/// Returns whether converting would change a text.
+bool holds_markup(std::string text) {
+  NoteFileReport counts;
+  return !convert_markup(text, counts) || !counts.findings.empty();
+}
+
+/// Converts inputs. An answer stays as it is, unless it lists facts that must quote the document.
+Status convert_note_markup(Note& note, const ReadOptions& options, NoteFileReport& report) {
   if (note.is_plain()) return convert_markup(note.text, report);
-  // Facts are converted with their document, so that they still quote it.
+  const auto conversions = [&] {
+    return report.count_of(html_finding.key) + report.count_of(rtf_finding.key);
+  };
+  const std::size_t before = conversions();
+  const bool writes_answers = options.asked.reads_inputs || options.pairs.has_second_rules;
+  bool keeps_markup = false;
+  const auto convert = [&](std::string& text, bool is_answer) -> Status {
+    if (!is_answer || options.is_of_earlier_run || note.has_facts())
+      return convert_markup(text, report);
+    if (!holds_markup(text)) return {};
+    if (!writes_answers && parse_facts(text)) return convert_markup(text, report);
+    keeps_markup = true;
+    return {};
+  };
+  for (Turn& turn : note.turns)
+    HIPPOCRYPT_TRY_VOID(convert(turn.text, turn.role == Role::assistant));
   const PromptPair given = prompt_pair(note);
   PromptPair converted = given;
-  HIPPOCRYPT_TRY_VOID(convert_markup(converted.prompt, report));
-  HIPPOCRYPT_TRY_VOID(convert_markup(converted.completion, report));
+  HIPPOCRYPT_TRY_VOID(convert(converted.prompt, false));
+  HIPPOCRYPT_TRY_VOID(convert(converted.completion, true));
   if (converted != given) set_prompt_pair(note, std::move(converted));
+  if (keeps_markup) report.count(answer_markup);
+  if (keeps_markup && conversions() > before) report.count(markup_on_both_sides);
   return {};
+}
+
+/// Keeps the note's blank answer if the user has said that it means none, and counts it.
+void settle_blank_answer(Note& note, const ReadOptions& options, NoteFileReport& report) {
+  note.has_blank_answer =
+      options.uncoded == "none" && !options.is_of_earlier_run && !note.is_plain();
+  if (note.has_blank_answer) {
+    note.text.clear();
+    if (!note.turns.empty()) note.turns.push_back({Role::assistant, ""});
+    report.count(blank_answers);
+  } else if (!options.is_verbatim && !has_answer(note.turns)) {
+    report.count(options.uncoded.empty() ? unsettled_answers : unknown_answers);
+  }
 }
 
 /// Keeps the field with the document where several become one prompt; see task/notes/verbatim.hpp.
@@ -89,13 +127,15 @@ Status NoteSource::apply_pattern(std::string& patient) const {
 Result<bool> NoteSource::finish_text(Note& note) {
   if (note.known().mentions.empty()) {
     if (options().markup != "keep") {
-      HIPPOCRYPT_TRY_VOID(convert_note_markup(note, report));
+      HIPPOCRYPT_TRY_VOID(convert_note_markup(note, options(), report));
     }
     if (note.is_plain()) null_markers_.clear(note.text, ValueKind::text);
   }
+  const bool is_unanswered = note.has_blank_answer;
+  if (is_unanswered) settle_blank_answer(note, options(), report);
   const bool is_empty = note.turns.empty() ? is_blank(note.text) : !has_answer(note.turns);
-  if (is_empty && !note.has_facts() && !options().is_verbatim) {
-    ++report.without_text;
+  if (is_empty && !note.has_facts() && !note.has_blank_answer && !options().is_verbatim) {
+    if (!is_unanswered) ++report.without_text;
     return false;
   }
   count_chat_markers(note, report);
@@ -205,11 +245,6 @@ Error NoteSource::at(std::size_t line, const Error& error) const {
   return error.with_detail(file_and_line(name.string(), line) + ": " + error.detail);
 }
 
-void NoteSource::add(const Repairs& repairs) {
-  report.invalid_utf8_lines += repairs.lines;
-  report.replaced_sequences += repairs.lost_characters;
-}
-
 void NoteSource::name_fields(const FieldNames& names) {
   FieldNames& named = named_fields_;
   if (named.text.empty()) named.text = names.text;
@@ -219,14 +254,16 @@ void NoteSource::name_fields(const FieldNames& names) {
 }
 
 Status NoteSource::compose(const std::string& form, const std::vector<std::size_t>& parts,
-                           std::size_t place, Record& record, bool are_cells) {
+                           std::size_t place, Record& record, bool are_cells, bool is_input) {
   std::string text;
   std::size_t copied = 0, part = 0;
   bool has_value = false;
+  const bool converts_markup =
+      options().markup != "keep" && (is_input || options().is_of_earlier_run);
   for (const Placeholder& one : find_placeholders(form)) {
     std::string value = record.values[parts[part++]];
     if (are_cells) null_markers_.clear(value, ValueKind::part);
-    if (options().markup != "keep") HIPPOCRYPT_TRY_VOID(convert_markup(value, report));
+    if (converts_markup) HIPPOCRYPT_TRY_VOID(convert_markup(value, report));
     has_value |= !is_blank(value);
     text.append(form, copied, one.begin - copied).append(without_outer_spaces(value));
     copied = one.end;
@@ -244,15 +281,15 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   NoteOrigin origin;
   origin.is_cell = report.format == NoteFormat::table || report.format == NoteFormat::workbook;
   const auto& names = record.names.empty() ? catalogue.last_names() : record.names;
-  if (options().asked.reads_inputs || options().pairs.has_second_rules)
+  if ((options().asked.reads_inputs || options().pairs.has_second_rules) && !record.lacks_answer)
     catalogue.count_pair(choice, names);
   if (const auto prompt = choice[FieldRole::prompt]; prompt && !choice.parts.empty()) {
     HIPPOCRYPT_TRY_VOID(
-        compose(options().pairs.input, choice.parts, *prompt, record, origin.is_cell));
+        compose(options().pairs.input, choice.parts, *prompt, record, origin.is_cell, true));
   }
   if (const auto& parts = choice.answer_parts; !parts.empty()) {
-    HIPPOCRYPT_TRY_VOID(
-        compose(typed_template(options().answer), parts, parts.back(), record, origin.is_cell));
+    HIPPOCRYPT_TRY_VOID(compose(typed_template(options().answer), parts, parts.back(), record,
+                                origin.is_cell, false));
   }
   // JSON has a null of its own, so there a part that reads "NULL" is meant.
   for (const auto role :
@@ -303,6 +340,7 @@ Result<bool> NoteSource::take_without_answer(Record& record, std::size_t line,
                                              const Error& missing) {
   record.names.push_back(options().answer.empty() ? "output" : options().answer);
   record.values.emplace_back();
+  record.lacks_answer = true;
   const auto choice = catalogue.finder().choose(record.names);
   if (!choice) return false;
   if (!missing_answer_) missing_answer_ = at(line, missing);

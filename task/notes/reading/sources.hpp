@@ -32,6 +32,7 @@ struct Record {
   std::vector<Turn> turns;          ///< of the field of messages
   Marks marks = {};                 ///< what annotators said about it
   SideValues side = {};
+  bool lacks_answer = false;  ///< its last field was added as a blank answer
 
   /// Moves the value out, or returns an empty one if no field has the role.
   std::string take(const FieldChoice& choice, FieldRole role) {
@@ -78,7 +79,6 @@ class NoteSource {
   Status add_note(Note note);
   /// Says for the summary where the parts of such notes come from; the first name of each stays.
   void name_fields(const FieldNames& names);
-  void add(const Repairs& repairs);
   /// Calls `take_line` with each line and its number, and then `flush`. Errors get file and line.
   Status read_lines(auto&& lines, const auto& take_line, const auto& flush) {
     while (true) {
@@ -88,7 +88,6 @@ class NoteSource {
       HIPPOCRYPT_TRY_VOID(at(lines.number(), take_line(lines.line(), lines.number())));
     }
     report.lines += lines.number();
-    add(lines.repairs());
     return at(lines.number(), flush());
   }
   /// Numbers were among the patients' ids, so "1.0" means 1.
@@ -130,7 +129,7 @@ class NoteSource {
   /// Fills in a template with the values at `parts`, and stores it at `place`. It is blank if all
   /// of them are.
   Status compose(const std::string& form, const std::vector<std::size_t>& parts, std::size_t place,
-                 Record& record, bool are_cells);
+                 Record& record, bool are_cells, bool is_input);
   Status keep(Note note, NoteOrigin origin);
   void add_side_values(SideValues side, const FieldChoice& choice, Note& note, NoteOrigin& origin);
   Status apply_pattern(std::string& patient) const;

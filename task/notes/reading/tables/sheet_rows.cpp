@@ -91,6 +91,7 @@ Status SheetRowHandler::begin_row(const XmlAttributes& attributes) {
   row_.is_hidden = hidden == "1" || hidden == "true";
   row_.cells.clear();
   row_.flaws.clear();
+  row_.numbers.clear();
   next_column_ = row_bytes_ = 0;
   return {};
 }
@@ -120,10 +121,12 @@ Status SheetRowHandler::make_value_text() {
     value_ = value_ == "0" ? "FALSE" : "TRUE";
   } else if (type_.empty() || type_ == "n") {
     constexpr std::size_t kept_digits = 15;
-    const std::string plain = number_cell_text(value_, {});
+    const std::string plain = plain_number(value_);
     const bool is_whole_number = std::ranges::all_of(plain, is_digit);
     if (is_whole_number && plain.size() > kept_digits) mark(CellFlaw::rounded);
-    value_ = number_cell_text(plain, book_.id_format(style_));
+    const std::string_view format = book_.format_of(style_);
+    value_ = id_in_format(plain, format);
+    if (column_ < max_columns) row_.numbers.push_back({column_, plain, format});
   } else {
     if (type_ == "s") {
       const auto shared =
@@ -154,8 +157,11 @@ Status SheetRowHandler::end_cell() {
   }
   if (is_blank(value_)) return {};
   if (row_bytes_ > max_note_line_bytes || column_ >= max_columns) {
-    return Error{Errc::limit_exceeded, fmt::format("the row has more than {} bytes or {} cells",
-                                                   max_note_line_bytes, max_columns)};
+    return Error{
+        Errc::limit_exceeded,
+        fmt::format(
+            "the row has more than {} bytes or {} cells; keep only the columns that are needed",
+            max_note_line_bytes, max_columns)};
   }
   row_.cells.resize(column_ + 1);
   row_.cells.back().swap(value_);

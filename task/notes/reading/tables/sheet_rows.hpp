@@ -20,11 +20,18 @@ enum class CellFlaw : std::uint8_t {
   rounded,   ///< a number with more digits than Excel keeps
 };
 
+struct NumberCell {
+  std::size_t column = 0;
+  std::string plain;
+  std::string_view format;
+};
+
 struct SheetRow {
   std::size_t number = 0;  ///< as Excel shows it
   bool is_hidden = false;
   std::vector<std::string> cells;                       ///< up to the last that is not blank
   std::vector<std::pair<std::size_t, CellFlaw>> flaws;  ///< with their columns
+  std::vector<NumberCell> numbers;  ///< which `cells` has as IDs; see id_in_format
 };
 
 /// Calls `take` for each row that is not blank, until it returns false. Errors name file and row:

@@ -4,16 +4,39 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <unordered_map>
 #include <utility>
 
 #include "base/parse.hpp"
 #include "base/text.hpp"
 #include "task/notes/limits.hpp"
 #include "task/notes/reading/tables/cell_text.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
+
+/// Gives Excel's built-in formats by their IDs. Dates that depend on the country are in ISO 8601.
+constexpr std::pair<std::string_view, std::string_view> built_in_formats[] = {
+    {"0 49", "@"},
+    {"1", "0"},
+    {"2", "0.00"},
+    {"3", "#,##0"},
+    {"4", "#,##0.00"},
+    {"9", "0%"},
+    {"10", "0.00%"},
+    {"11", "0.00E+00"},
+    {"14", "yyyy-mm-dd"},
+    {"15", "d-mmm-yy"},
+    {"16", "d-mmm"},
+    {"17", "mmm-yy"},
+    {"18", "h:mm AM/PM"},
+    {"19", "h:mm:ss AM/PM"},
+    {"20", "h:mm"},
+    {"21", "h:mm:ss"},
+    {"22", "yyyy-mm-dd h:mm"},
+    {"37 38", "#,##0;(#,##0)"},
+    {"39 40", "#,##0.00;(#,##0.00)"},
+    {"45", "mm:ss"}};
 
 Error workbook_above(std::size_t limit, const char* what) {
   return {Errc::limit_exceeded,
@@ -51,6 +74,7 @@ struct WorkbookSheetList final : PartHandler {
       : relations{links}, sheets{list} {}
 
   Status begin(std::string_view name, const XmlAttributes& attributes) override {
+    if (name == "workbookPr") counts_from_1904 = has_word("1 true", attributes.get("date1904"));
     if (name != "sheet") return {};
     if (sheets.size() == max_sheets) return workbook_above(max_sheets, "sheets");
     constexpr std::size_t longest_name = 256;
@@ -70,6 +94,7 @@ struct WorkbookSheetList final : PartHandler {
 
   const WorkbookRelations& relations;
   std::vector<Sheet>& sheets;
+  bool counts_from_1904 = false;
 };
 
 struct WorkbookStrings final : PartHandler {
@@ -101,20 +126,18 @@ struct WorkbookStrings final : PartHandler {
 };
 
 struct WorkbookStyles final : PartHandler {
-  explicit WorkbookStyles(std::vector<std::string>& formats) : by_style{formats} {}
+  explicit WorkbookStyles(Workbook& workbook) : book{workbook} {}
 
   Status begin(std::string_view name, const XmlAttributes& attributes) override {
     is_in_cell_formats |= name == "cellXfs";
-    if (by_id.size() + by_style.size() == max_cell_formats) {
+    if (book.formats.size() + book.format_ids.size() == max_cell_formats) {
       return workbook_above(max_cell_formats, "cell formats");
     }
     const std::size_t id = parse_number<std::size_t>(attributes.get("numFmtId")).value_or(0);
-    if (name == "numFmt" && is_id_format(attributes.get("formatCode"))) {
-      by_id.emplace(id, attributes.get("formatCode"));
-    } else if (name == "xf" && is_in_cell_formats) {
-      const auto format = by_id.find(id);
-      by_style.push_back(format == by_id.end() ? std::string{} : format->second);
-    }
+    constexpr std::size_t longest = 255;  // as in Excel
+    const std::string_view code = attributes.get("formatCode");
+    if (name == "numFmt") book.formats.emplace(id, code.size() > longest ? unknown_format : code);
+    if (name == "xf" && is_in_cell_formats) book.format_ids.push_back(id);
     return {};
   }
   Status end(std::string_view name) override {
@@ -124,8 +147,7 @@ struct WorkbookStyles final : PartHandler {
     return {};
   }
 
-  std::vector<std::string>& by_style;
-  std::unordered_map<std::size_t, std::string> by_id;
+  Workbook& book;
   bool is_in_cell_formats = false;
 };
 
@@ -175,10 +197,11 @@ Result<Workbook> Workbook::open(OpenWorkbookPart open_part, const NoteSource& so
   HIPPOCRYPT_TRY_VOID(book.read_part("xl/_rels/workbook.xml.rels", relations));
   WorkbookSheetList sheets{relations, book.sheets};
   HIPPOCRYPT_TRY_VOID(book.read_part("xl/workbook.xml", sheets));
+  if (sheets.counts_from_1904) book.first_day = 1462;
   // Some programs link to these parts without writing them.
   WorkbookStrings strings{book};
   HIPPOCRYPT_TRY_VOID(book.read_part(relations.strings, strings, true));
-  WorkbookStyles styles{book.id_formats};
+  WorkbookStyles styles{book};
   HIPPOCRYPT_TRY_VOID(book.read_part(relations.styles, styles, true));
   return book;
 }
@@ -189,8 +212,11 @@ std::optional<std::string_view> Workbook::shared_string(std::size_t index) const
   return std::string_view{strings}.substr(begin, string_ends[index] - begin);
 }
 
-std::string_view Workbook::id_format(std::size_t style) const {
-  return style < id_formats.size() ? std::string_view{id_formats[style]} : std::string_view{};
+std::string_view Workbook::format_of(std::size_t style) const {
+  const std::size_t id = style < format_ids.size() ? format_ids[style] : 0;
+  if (const auto own = formats.find(id); own != formats.end()) return own->second;
+  const std::string_view built_in = look_up_word<built_in_formats>(std::to_string(id));
+  return built_in.empty() ? unknown_format : built_in;
 }
 
 }  // namespace hippocrypt::notes

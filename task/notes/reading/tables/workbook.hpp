@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "task/notes/reading/input_file.hpp"
@@ -64,15 +65,16 @@ struct Workbook {
   Status read_part(const std::string& part, PartHandler& handler, bool is_optional = false) const;
   /// Returns the string with its escapes, or nothing if there is none at this index.
   std::optional<std::string_view> shared_string(std::size_t index) const;
-  /// Returns the number format of a style if is_id_format accepts it, and otherwise "".
-  std::string_view id_format(std::size_t style) const;
+  std::string_view format_of(std::size_t style) const;
 
   OpenWorkbookPart open_part;
   const NoteSource* source = nullptr;
   std::vector<Sheet> sheets = {};
   std::string strings = {};  ///< one after the other
   std::vector<std::uint32_t> string_ends = {};
-  std::vector<std::string> id_formats = {};  ///< by style
+  std::vector<std::size_t> format_ids = {};                   ///< by style
+  std::unordered_map<std::size_t, std::string> formats = {};  ///< its own, by their IDs
+  double first_day = 0;  ///< of its dates; that of older workbooks for the Mac is in 1904
 };
 
 /// Does what read_workbook_notes does, for parts that need not be in a zip file.

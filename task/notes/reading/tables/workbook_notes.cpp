@@ -12,6 +12,7 @@
 #include "task/notes/reading/archive.hpp"
 #include "task/notes/reading/option_help.hpp"
 #include "task/notes/reading/readers.hpp"
+#include "task/notes/reading/tables/cell_text.hpp"
 #include "task/notes/reading/tables/sheet_rows.hpp"
 #include "task/notes/reading/tables/table_header.hpp"
 
@@ -26,6 +27,11 @@ constexpr Finding sheet_error_cells{
     "error_cells", "cells read as empty, as they hold an error or a formula without its value",
     true};
 constexpr Finding sheet_merged_rows{"merged_rows", "rows whose patient stands in a merged cell"};
+constexpr Finding sheet_shown_numbers{.key = "shown_numbers",
+                                      .words = "numbers and dates read as Excel shows them",
+                                      .differs_in_earlier_run = true};
+constexpr Finding sheet_unshown_numbers{
+    "unshown_numbers", "numbers read without their format (store them as text to keep it)", true};
 
 /// What the names of a sheet's columns promise. The sheet that promises most is read.
 enum class SheetPromise : std::uint8_t { nothing, names, text, text_and_patient };
@@ -160,10 +166,37 @@ void count_sheet_flaws(const SheetRow& row, const FieldChoice& choice, NoteFileR
   }
 }
 
+/// Returns for each column whether it holds inputs, answers or labels. Other columns are compared
+/// as IDs or dates, which must not depend on how a number is displayed.
+std::vector<bool> shown_columns(std::span<const std::string> names, const FieldChoice& choice,
+                                const NoteSource& source) {
+  std::vector<bool> are_shown;
+  for (const std::string& name : names) {
+    const FieldRole role = source.catalogue.finder().role_of(name);
+    const bool is_id = role > FieldRole::other && role < FieldRole::label;
+    const bool is_label = (source.label_rows != nullptr || source.side_fields.wants(name)) &&
+                          rank_plain_id_name(name) == 0 && !source.clinical->joins_on(name);
+    are_shown.push_back(!is_id && (choice.uses(are_shown.size()) || is_label) &&
+                        !source.options().is_of_earlier_run);
+  }
+  return are_shown;
+}
+
+void show_numbers(SheetRow& row, const std::vector<bool>& are_shown, double first_day,
+                  NoteFileReport& report) {
+  for (const auto& [column, plain, format] : row.numbers) {
+    if (column >= are_shown.size() || !are_shown[column]) continue;
+    auto text = shown_number(plain, format, first_day);
+    if (text != row.cells[column]) report.count(text ? sheet_shown_numbers : sheet_unshown_numbers);
+    if (text) row.cells[column] = std::move(*text);
+  }
+}
+
 Status take_sheet_rows(const Workbook& book, const SheetTable& table, const FieldChoice& choice,
                        TableRecords& records, NoteSource& source) {
   const Sheet& sheet = book.sheets[table.index];
   MergedCellFiller filler{book, sheet, choice};
+  const std::vector<bool> are_shown = shown_columns(table.header.columns, choice, source);
   Status filled;  // Its error names the file already.
   const auto take = [&](SheetRow& row) -> Result<bool> {
     ++source.report.lines;
@@ -173,6 +206,7 @@ Status take_sheet_rows(const Workbook& book, const SheetTable& table, const Fiel
     HIPPOCRYPT_TRY(const bool is_header, records.skips_header(row.cells));
     if (is_header) return true;
     count_sheet_flaws(row, choice, source.report);
+    show_numbers(row, are_shown, book.first_day, source.report);
     const auto patient = choice[FieldRole::patient];
     const bool lacks_patient = patient && row.cells[*patient].empty();
     filled = filler.fill(row);
