@@ -32,6 +32,7 @@
 #include "privacy/statement/wording.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/prompt_examples.hpp"
+#include "task/notes/reading/pair_notices.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -132,12 +133,15 @@ void add_scope_terms(const federation::PrivacyConfig& settings, const std::strin
   terms.back().text += term("", "docs/reference/guarantee.md adds the technical assumptions.");
 }
 
-void add_patient_terms(const federation::PatientCheck& check, std::vector<StudyTerm>& terms) {
+void add_notes_terms(const federation::HospitalNotes& own, std::vector<StudyTerm>& terms) {
+  const federation::PatientCheck& check = own.participants.check;
   const auto beware = [&terms](const std::string& text) {
     terms.push_back({term("Beware:", privacy::Clause{{}, text}.sentence())});
   };
   if (!check.changed_ids.empty()) beware(check.changed_ids);
   for (const Notice& warning : check.warnings) beware(warning.text);
+  if (const std::size_t blank = own.file.report.count_of(notes::unsettled_answers.key))
+    beware(fmt::format("there are {} {}", blank, notes::unsettled_answers.words));
 }
 
 std::string first_count_words(federation::EvaluationConfig count) {
@@ -313,7 +317,7 @@ void add_study_terms(Proposal& proposal) {
         {term("Your limit:", fmt::format("This run {}, and your ledger will record that.",
                                          federation::raise_words(raise)))});
   }
-  if (const auto read = notes.of(own)) add_patient_terms((*read)->participants.check, terms);
+  if (const auto read = notes.of(own)) add_notes_terms(**read, terms);
   if (proposal.count) terms.push_back({term("Count first:", first_count_words(*proposal.count))});
   if (!proposal.offer.start.empty())
     terms.push_back({term("Start:", start_words(proposal.offer.start))});

@@ -82,6 +82,16 @@ class WizardTest(unittest.TestCase):
         self.browser.see("1 patient is held out, but it takes 6")
         self.browser.see("Warning: left out, as there is no text to learn from: 30")
 
+    def test_the_notes_step_asks_what_blank_answers_mean(self) -> None:
+        file = self.console.folder / "blank.csv"
+        write_pairs(file)
+        file.write_text(file.read_text(encoding="utf-8").replace(f"{PARTS[0]} clinic", ""), encoding="utf-8")
+        self.begin("blank.csv")
+        self.browser.see("Blank answers: 25")
+        self.browser.see("Say above what a blank answer means")
+        self.browser.click("Nothing applies")
+        self.browser.see("100 notes of 100 patients")
+
     def test_mistakes_stand_beside_their_fields_and_a_draft_leaves_nothing(self) -> None:
         browser = self.browser
         write_pairs(self.console.folder / "typed.csv")

@@ -8,6 +8,7 @@
 #include <map>
 #include <random>
 
+#include "task/notes/reading/tables/cell_text.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {
@@ -108,6 +109,63 @@ TEST(WorkbookTest, NumbersAreTheIdsThatExcelShows) {
               ElementsAre("1000: a", "0004711: a", "P123-456: a", "P00-009: a", "2500: a",
                           "123457000000: a", "7.1: a", "123456789012346000: a"));
   EXPECT_EQ(value_of(book.read()).report.rounded_ids, 1U);
+}
+
+TEST(WorkbookTest, ShowsNumbersAsExcelDoes) {
+  const std::tuple<const char*, const char*, const char*> cases[] = {
+      {"250", "000.00", "250.00"},
+      {"1.24", "00.00", "01.24"},
+      {"1.005", "0.00", "1.01"},
+      {"2.5", "0", "3"},
+      {"0", "0.00", "0.00"},
+      {"0.05", "#.0#", ".05"},
+      {"12.5", ".00", "12.50"},
+      {"-0.001", "0.00", "0.00"},
+      {"-1234567.891", "#,##0.00", "-1,234,567.89"},
+      {"1234567", "0.0,,\"M\"", "1.2M"},
+      {"0.075", "0.0%", "7.5%"},
+      {"58.6", "\"V\"00.00", "V58.60"},
+      {"5", "0\\ \"mg/d\"", "5 mg/d"},
+      {"2", "+0;-0;0", "+2"},
+      {"-2", "0;[Red](0)", "(2)"},
+      {"0", "0;-0;\"none\";@", "none"},
+      {"9.5", "_-* 0.00\\ [$€-407]_-", "9.50 €"},
+      {"5551234", "[<=9999999]###\\-####;\\(###\\)\\ ###\\-####", "555-1234"},
+      {"2125551234", "[<=9999999]###\\-####;\\(###\\)\\ ###\\-####", "(212) 555-1234"},
+      {"12345", "0.00E+00", "1.23E+04"},
+      {"0.333333333333333", "General", "0.333333333"},
+      {"1e-05", "General", "0.00001"},
+      {"-410.7", "@", "-410.7"},
+      {"900000000000207", "General", "900000000000207"},
+      {"3", "General\" days\"", "3 days"},
+      {"45352", "dd\\.mm\\.yyyy", "01.03.2024"},
+      {"45352.55", "ddd, mmm d, yy h:mm AM/PM", "Fri, Mar 1, 24 1:12 PM"},
+      {"0.003125", "mm:ss", "04:30"}};
+  for (const auto& [number, format, text] : cases)
+    EXPECT_EQ(shown_number(number, format, 0), text) << format;
+  for (const char* format : {"# ?/?", "[h]:mm", "mm:ss.0", "##0.0E+0"})
+    EXPECT_EQ(shown_number("1.5", format, 0), std::nullopt) << format;
+}
+
+TEST(WorkbookTest, FormatsApplyToInputsAnswersAndLabelsButNotToIds) {
+  TestWorkbook book;
+  book.parts["xl/styles.xml"] =
+      R"(<styleSheet><cellXfs><xf numFmtId="4"/><xf numFmtId="14"/><xf numFmtId="12"/>)"
+      R"(</cellXfs></styleSheet>)";
+  std::string rows = "<row>";
+  for (const char* name : {"mrn", "stay_id", "input", "answer", "label"}) rows += xlsx_text(name);
+  book.sheet(
+      "Notes",
+      rows + R"(</row><row><c><v>4711</v></c><c><v>1000</v></c><c s="1"><v>45352</v></c>)"
+             R"(<c><v>250</v></c><c><v>410.7</v></c></row>)"
+             R"(<row><c><v>2</v></c><c><v>2</v></c><c><v>2</v></c><c s="2"><v>0.5</v></c></row>)");
+  const NoteFile file = value_of(book.read({.case_field = "stay_id"}));
+  const Note& note = file.notes.at(0);
+  EXPECT_THAT((std::vector{note.patient_id, note.case_id, note.prompt, note.text}),
+              ElementsAre("4711", "1000", "2024-03-01", "250.00"));
+  EXPECT_THAT(note.known().labels, ElementsAre("410.70"));
+  EXPECT_EQ(file.report.count_of("unshown_numbers"), 1U);
+  EXPECT_THAT(book.texts({.is_of_earlier_run = true}), ElementsAre("4711: 250", "2: 0.5"));
 }
 
 TEST(WorkbookTest, OnlyAMergedCellGivesItsPatientToTheRowsBelow) {
