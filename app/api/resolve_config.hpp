@@ -25,10 +25,11 @@ struct ResolvedRun {
   std::optional<federation::SiteFile> site;  ///< of a hospital of a real federation
 };
 
-/// Loads and checks a run's file, then reads every source once. Errors: those of load_config, of
-/// the sources and of read_notes; invalid_config (a source for no hospital of the file; a ledger
-/// home that is not named).
-Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sources = {});
+/// Loads and checks a run's file, then reads every source once, as the run in the folder `resumed`
+/// did. Errors: those of load_config, of the sources and of read_notes; invalid_config (a source
+/// for no hospital of the file; a ledger home that is not named).
+Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sources = {},
+                                   const std::filesystem::path& resumed = {});
 
 /// Does the same for a hospital's site file. With `joined`, which is the run that the user
 /// has named or empty, a planned count comes first. Errors also: those of load_site_of and

@@ -17,11 +17,20 @@
 namespace hippocrypt {
 namespace {
 
+/// Returns an empty path for a new run, and for one that start_run will not find either.
+std::filesystem::path resumed_folder(const RunOptions& options) {
+  if (options.resume.empty()) return {};
+  const auto folder = app::find_run_in(options.runs, options.resume);
+  return folder ? *folder : std::filesystem::path{};
+}
+
 Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
-                                   const app::NoteSources& sources,
+                                   const RunOptions& options,
                                    const std::optional<std::string>& joined) {
-  HIPPOCRYPT_TRY(auto run, kind == app::RunKind::join ? app::resolve_site(config, sources, joined)
-                                                      : app::resolve_config(config, sources));
+  const app::NoteSources& sources = options.note_sources;
+  HIPPOCRYPT_TRY(auto run, kind == app::RunKind::join
+                               ? app::resolve_site(config, sources, joined)
+                               : app::resolve_config(config, sources, resumed_folder(options)));
   app::RunRequest request{kind, std::move(run.config), std::move(run.notes), std::move(run.site)};
   if (!request.site) {
     request.invocation =
@@ -38,12 +47,12 @@ Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
 Result<app::RunRequest> request_for_options(app::RunKind kind, Config config,
                                             const RunOptions& options) {
   constexpr const char* key = "head.output_tokens";
-  HIPPOCRYPT_TRY(auto request, request_of(kind, config, options.note_sources, options.resume));
+  HIPPOCRYPT_TRY(auto request, request_of(kind, config, options, options.resume));
   if (!options.engine || request.site ||
       std::ranges::count(request.config.derived, key, &federation::DerivedSetting::key) == 0)
     return request;
   HIPPOCRYPT_TRY_VOID(config.set(key, 0));
-  return request_of(kind, config, options.note_sources, options.resume);
+  return request_of(kind, config, options, options.resume);
 }
 
 Result<Run> run_to_end(app::RunKind kind, const Config& config, const RunOptions& options) {
@@ -54,7 +63,7 @@ Result<Run> run_to_end(app::RunKind kind, const Config& config, const RunOptions
     if (counts_first && options.resume.empty() && !result &&
         result.error().reason == ErrorReason::other_settings) {
       // The hospital has missed the count, and its consent covers the training too.
-      HIPPOCRYPT_TRY(auto training, request_of(kind, config, options.note_sources, std::nullopt));
+      HIPPOCRYPT_TRY(auto training, request_of(kind, config, options, std::nullopt));
       result = app::start_run(std::move(training), options);
     }
     if (!result) return result.error();

@@ -121,10 +121,13 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
                                             const std::string& hospital) {
   HIPPOCRYPT_TRY(const auto adapter, find_adapter({}, study_run.string()));
   HIPPOCRYPT_TRY(const FederationConfig study, config_with_notes_of(study_run));
-  HIPPOCRYPT_TRY(const HospitalConfig own, hospital_with_notes(study, hospital));
+  HIPPOCRYPT_TRY(HospitalConfig own, hospital_with_notes(study, hospital));
   notes::ReadOptions reading = own.note_fields;
   reading.needs_patients = study.privacy.unit == privacy::PrivacyUnit::patient;
   HIPPOCRYPT_TRY(const notes::NoteFile notes, notes::read_notes(own.notes, reading));
+  // The new run must be told what a study of an earlier release took for granted.
+  if (reading.is_of_earlier_run && notes.report.encoding != "UTF-8")
+    own.note_fields.encoding = notes.report.encoding;
   HIPPOCRYPT_TRY(toml::table settings,
                  internal_settings(study_run, study, own, notes.report.train_patients));
   const auto write = [&](const char* role) -> Result<std::filesystem::path> {

@@ -91,7 +91,8 @@ Result<RecognisedAccount> recognise_at(const federation::FederationConfig& confi
 
 Result<std::vector<RecognisedAccount>> recognise_patients(const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(run_folder));
-  HIPPOCRYPT_TRY(const auto config, config_with_notes_of(run_folder));
+  HIPPOCRYPT_TRY(auto config, config_with_notes_of(run_folder));
+  restore_reading(run_folder, config);
   std::vector<RecognisedAccount> accounts;
   for (const std::size_t index : config.all_hospitals()) {
     const auto kept = std::ranges::find(record.hospitals, config.hospitals[index].name,

@@ -44,6 +44,8 @@ using CopyReadings = std::map<std::filesystem::path, notes::ReadOptions>;
 /// that only other hospitals have read stays as it is, since the same ID is another person there.
 CopyReadings concerned_copies(const WithdrawalScope& scope,
                               const std::set<std::filesystem::path>& consoles) {
+  // A copy whose encoding no run names must still be searched for IDs.
+  const notes::ReadOptions any_encoding{.is_of_earlier_run = true};
   CopyReadings copies;
   std::set<std::filesystem::path> of_others, folders;
   for (const KnownRun& run : scope.runs) {
@@ -54,10 +56,11 @@ CopyReadings concerned_copies(const WithdrawalScope& scope,
       for (const auto& copy : federation::note_copies_of(reader)) {
         if (!scope.names.contains(reader.name)) {
           of_others.insert(real_place(copy));
-        } else if (auto& known = copies[real_place(copy)];
-                   known.patient.empty() && reader.note_fields != notes::ReadOptions{}) {
-          known = reader.note_fields;
+          continue;
         }
+        auto& known = copies.try_emplace(real_place(copy), any_encoding).first->second;
+        if (known.patient.empty() && reader.note_fields != notes::ReadOptions{})
+          known = reader.note_fields;
       }
     }
     if (!run.folder.empty())
@@ -69,7 +72,7 @@ CopyReadings concerned_copies(const WithdrawalScope& scope,
   for (const auto& folder : folders) {
     for (const auto& file : folder_entries(folder)) {
       if (federation::is_note_copy(file) && !of_others.contains(real_place(file)))
-        copies.try_emplace(real_place(file));
+        copies.try_emplace(real_place(file), any_encoding);
     }
   }
   return copies;

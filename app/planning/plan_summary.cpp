@@ -51,7 +51,7 @@ std::string first_warnings(const RunPlan& plan) {
       continue;
     }
     codes.push_back(warning.code);
-    text += plan_entry("warning:", warning.text);
+    text += plan_entry(warning.is_warning ? "warning:" : "notes:", warning.text);
   }
   return left_out == 0
              ? text

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/records/runs/invocation.hpp"
 #include "app/records/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "federation/client/evaluation/private_evaluator.hpp"
@@ -41,6 +42,12 @@ std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::pa
   if (!newest) return std::nullopt;
   const auto record = federation::load_run_record(*newest);
   return record && record->status == federation::RunStatus::finished ? std::nullopt : newest;
+}
+
+void keep_reading_of_site(const std::filesystem::path& folder,
+                          federation::FederationConfig& config) {
+  if (const auto begun = unfinished_run_of(folder, config.run.name))
+    keep_earlier_reading(*begun, config);
 }
 
 Result<federation::BudgetForecast> forecast_rest(

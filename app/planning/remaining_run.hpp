@@ -16,6 +16,11 @@ namespace hippocrypt::app {
 std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::path& folder,
                                                        const std::string& name);
 
+/// Calls keep_earlier_reading for that run of the configuration, if the hospital's `folder` has
+/// one.
+void keep_reading_of_site(const std::filesystem::path& folder,
+                          federation::FederationConfig& config);
+
 /// Returns the forecast for the steps that the hospital's account has not paid for yet: all of a
 /// new run, or the rest of the run in `resumed`. Errors: those of forecast_account.
 Result<federation::BudgetForecast> forecast_rest(

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 
 #include "app/common/quantities.hpp"
@@ -13,6 +14,7 @@
 #include "app/planning/model_forecast.hpp"
 #include "app/planning/placement/local_layers.hpp"
 #include "app/planning/recent_timing.hpp"
+#include "app/planning/remaining_run.hpp"
 #include "app/planning/run_dependencies.hpp"
 #include "app/planning/step_padding.hpp"
 #include "base/parallel.hpp"
@@ -23,6 +25,7 @@
 #include "federation/adapter/run_shape.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_engine.hpp"
+#include "federation/client/data/loss_check.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/training/local_plan.hpp"
@@ -154,10 +157,20 @@ class Outlook {
     return {};
   }
 
+  /// Returns what reading has dropped and changed, once for all hospitals that share their files.
+  Result<std::vector<Notice>> notices_of_reading(std::size_t hospital) {
+    const federation::HospitalConfig& source = options_.config.hospitals[hospital];
+    HIPPOCRYPT_TRY(const federation::HospitalNotes* own, notes_.of(hospital));
+    const std::string name = federation::export_name(source);
+    if (!shown_notes_.insert(name).second) return std::vector<Notice>{};
+    return federation::reading_forecast(own->file.report, name, source.note_fields);
+  }
+
   Status look_at(std::size_t hospital, const federation::TextCodec& codec,
                  const model::ModelConfig& shape) {
     const auto& config = options_.config;
     const auto began = std::chrono::steady_clock::now();
+    HIPPOCRYPT_TRY(std::vector<Notice> notices, notices_of_reading(hospital));
     HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(config, hospital, codec, shape, &notes_));
     if (!first_plan_) first_plan_seconds_ = seconds_since(began);
     out_.values = model::trainable_count(shape, plan.adapter.config(),
@@ -174,7 +187,8 @@ class Outlook {
     epoch_tokens_ += static_cast<double>(plan.data.training_tokens());
     count_sequences(plan);
     count_features(config, plan.data, planned(options_).size(), out_.features);
-    HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
+    notices.append_range(plan.data.report.warnings);
+    HospitalPlan found{config.hospitals[hospital].name, std::move(notices), {}, {}};
     // Only a real link pays for padding, and `init` has fitted the steps of an internal run.
     if (options_.site_file() != nullptr && !config.privacy.is_internal && config.trains_lora() &&
         steps_ask_server(config, shape)) {
@@ -224,6 +238,7 @@ class Outlook {
 
   const PlanInputs& options_;
   federation::RunNotes notes_;
+  std::set<std::string> shown_notes_;
   RunPlan& out_;
   std::unique_ptr<federation::LocalPlan> first_plan_;
   double first_plan_seconds_ = 0;
@@ -290,6 +305,7 @@ std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> w
 Result<RunPlan> plan_run(PlanInputs options) {
   const auto& config = options.config;
   RunPlan out;
+  if (options.site) keep_reading_of_site(options.site->file.hospital.folder, options.config);
   HIPPOCRYPT_TRY_VOID(federation::check_engine(config));
   HIPPOCRYPT_TRY(out.placement, plan_placement(options));
   if (options.other_kind)

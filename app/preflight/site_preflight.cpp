@@ -12,6 +12,7 @@
 #include "app/planning/head_plan.hpp"
 #include "app/planning/placement/local_layers.hpp"
 #include "app/planning/placement/server_probe.hpp"
+#include "app/planning/remaining_run.hpp"
 #include "app/planning/run_dependencies.hpp"
 #include "app/preflight/budget_checks.hpp"
 #include "app/preflight/certificate_checks.hpp"
@@ -31,6 +32,7 @@
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/language_check.hpp"
+#include "federation/client/data/loss_check.hpp"
 #include "federation/client/data/patient_unit.hpp"
 #include "federation/client/data/value_check.hpp"
 #include "federation/client/state/own_account.hpp"
@@ -42,6 +44,7 @@
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
 #include "task/notes/case_report.hpp"
+#include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -83,12 +86,25 @@ std::vector<Check> check_cases(const notes::NoteFileReport& report) {
   return checks;
 }
 
+/// Shows what reading the `file` has dropped and changed, and then its cases.
+std::vector<Check> check_reading(const notes::NoteFileReport& report, const std::string& file) {
+  std::vector<Check> checks;
+  for (const Notice& one : notes::losses_and_changes(report, file))
+    checks.push_back(one.is_warning ? warning("notes", one.text) : passed("notes", one.text));
+  checks.append_range(check_cases(report));
+  return checks;
+}
+
 /// The notes of the hospital `index`, tokenised and cut, and the privacy constants that follow.
 std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index, bool is_begun,
                                FeatureWork& features) {
   constexpr const char* name = "notes";
+  const federation::HospitalConfig& hospital = notes.config().hospitals[index];
   const auto own = notes.of(index);
   if (own && !is_begun) {
+    const Status is_whole = federation::check_little_is_lost(
+        (*own)->file.report, hospital.notes_name(), hospital.note_fields);
+    if (!is_whole) return {failed(name, is_whole.error().detail)};
     const Status fits = federation::check_values_fit(notes.config(), **own);
     if (!fits) return {failed(name, fits.error().detail)};
     const Status protects =
@@ -97,13 +113,14 @@ std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index, b
     const Status masks = federation::check_masking_fits(notes.config(), **own);
     if (!masks) return {failed(name, masks.error().detail)};
   }
-  const auto of_cases = own ? check_cases((*own)->file.report) : std::vector<Check>{};
+  const auto of_reading =
+      own ? check_reading((*own)->file.report, hospital.notes_name()) : std::vector<Check>{};
   const auto data = read_data(notes, index);
   if (!data) return {failed(name, data.error().detail)};
   count_features(notes.config(), *data, 1, features);
   std::vector<Check> checks{passed(name, federation::describe(data->report, data->train.size()))};
   for (const Notice& one : data->report.warnings) checks.push_back(warning(name, one.text));
-  checks.insert(checks.end(), of_cases.begin(), of_cases.end());
+  checks.append_range(of_reading);
   return checks;
 }
 
@@ -347,7 +364,9 @@ std::vector<Check> check_hospital_data(const federation::SiteFile& site,
                                        const federation::FederationConfig& config,
                                        std::uint64_t* feature_rows) {
   const std::size_t index = hospital_index(config, site);
-  federation::RunNotes notes{config};
+  federation::FederationConfig as_begun = config;
+  keep_reading_of_site(site.hospital.folder, as_begun);
+  federation::RunNotes notes{std::move(as_begun)};
   FeatureWork features;
   const bool is_begun = federation::unfinished_run(site.hospital.folder, site.name).has_value();
   auto checks = check_notes(notes, index, is_begun, features);

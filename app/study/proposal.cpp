@@ -7,6 +7,7 @@
 #include "actors/processes/roster_consent.hpp"
 #include "app/drafting/draft_options.hpp"
 #include "app/planning/inherited_reading.hpp"
+#include "app/planning/remaining_run.hpp"
 #include "app/preflight/site_preflight.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
@@ -214,6 +215,7 @@ Status review_hospital(Proposal& proposal) {
   site.federation = "the study";
   HIPPOCRYPT_TRY(site.hospital, read_hospital_sections(proposal.site));
   HIPPOCRYPT_TRY(proposal.config, with_own_hospital(std::move(proposal.config), site));
+  keep_reading_of_site(site.hospital.folder, proposal.config);
   proposal.reports_budget = site.hospital.report_budget;
   HIPPOCRYPT_TRY_VOID(check_study_tokenizer(proposal.config.model));
   auto& checks = proposal.checks;

@@ -16,6 +16,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/data/language_check.hpp"
+#include "federation/client/data/loss_check.hpp"
 #include "federation/client/data/value_check.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/known_notes.hpp"
@@ -134,6 +135,24 @@ void warn_of_moved_split(const IntendedRun& run, const federation::HospitalNotes
                   run.config.hospitals[own.index].name)));
 }
 
+/// Tells the notices about the hospital's notes whose texts are not yet in `told`.
+void tell_reading(const IntendedRun& run, const federation::HospitalNotes& own,
+                  std::set<std::string>& told, RunChannel& channel) {
+  const std::string name = export_name(run.config.hospitals[own.index]);
+  const auto warnings_of = run.is_training ? notes::case_warnings : notes::reading_warnings;
+  std::vector<Notice> notices = warnings_of(own.file.report, name);
+  notices.append_range(notes::losses_and_changes(own.file.report, name));
+  for (const Notice& notice : notices) {
+    if (!told.insert(notice.text).second) continue;
+    if (notice.is_warning) {
+      channel.note(notice);
+    } else {
+      channel.tell(events::Note{
+          .source = {}, .text = notice.text, .code = notice.code, .is_highlight = true});
+    }
+  }
+}
+
 /// Warns of the settings that the command of the run cannot follow.
 void warn_of_ignored_settings(const IntendedRun& run, RunChannel& channel) {
   const federation::FederationConfig& config = run.config;
@@ -168,6 +187,8 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     const federation::HospitalNotes& own = **loaded;
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
     if (!run.resumed) {
+      HIPPOCRYPT_TRY_VOID(federation::check_little_is_lost(own.file.report, export_name(hospital),
+                                                           hospital.note_fields));
       HIPPOCRYPT_TRY_VOID(federation::check_values_fit(run.config, own));
       HIPPOCRYPT_TRY_VOID(federation::check_masking_fits(run.config, own));
     }
@@ -178,10 +199,7 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
                                 .code = "notes_read",
                                 .is_highlight = has_counted_patients(own.file.report)});
     }
-    const auto warnings_of = run.is_training ? notes::case_warnings : notes::reading_warnings;
-    for (const Notice& warning : warnings_of(own.file.report, hospital.notes_name())) {
-      if (warned.insert(warning.text).second) channel.note(warning);
-    }
+    tell_reading(run, own, warned, channel);
   }
   return check_overlap(run, readable);
 }

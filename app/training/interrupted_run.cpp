@@ -22,8 +22,11 @@ bool has_charged_for_same_notes(const IntendedRun& run, std::size_t hospital,
   const auto allowance =
       federation::StepAllowance::load(folder / "hospitals" / run.config.hospitals[hospital].name);
   if (!allowance || !*allowance || (*allowance)->next_step() == 0) return false;
-  const auto own = run.notes.of(hospital);
-  const auto change = notes_change(folder, run.config, hospital, own ? &(*own)->file : nullptr);
+  federation::FederationConfig config = run.config;
+  const bool is_earlier = restore_reading(folder, config);
+  federation::RunNotes earlier{config};
+  const auto own = (is_earlier ? earlier : run.notes).of(hospital);
+  const auto change = notes_change(folder, config, hospital, own ? &(*own)->file : nullptr);
   return !change || change->has_withdrawals;
 }
 
@@ -45,6 +48,16 @@ std::set<std::filesystem::path> earlier_folders(const IntendedRun& run,
 }
 
 }  // namespace
+
+void keep_begun_rules(const std::filesystem::path& folder, federation::FederationConfig& config) {
+  restore_reading(folder, config);
+  if (const auto record = federation::load_run_record(folder))
+    config.training.takes_first_heldout = !record->samples_heldout;
+  for (const std::string& hospital : config.hospital_names()) {
+    const auto kept = kept_settings(folder, hospital);
+    if (kept && !kept->empty()) return federation::keep_begun_recipe(*kept, config);
+  }
+}
 
 std::optional<std::filesystem::path> find_interrupted(const IntendedRun& run,
                                                       const WrittenSettings& written,

@@ -103,7 +103,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(federation::check_engine(config()));
     HIPPOCRYPT_TRY(server_site_, load_remote_server(config()));
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
-    keep_recipe();
+    if (resumed_) keep_begun_rules(*resumed_, request_.config);
     if (request_.kind == RunKind::train)
       HIPPOCRYPT_TRY_VOID(check_training_evaluation(request_.config, resumed_, channel_));
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
@@ -169,16 +169,6 @@ class RunStarter {
       HIPPOCRYPT_TRY(first_adapter_, find_adapter(options_.runs, options_.from_adapter));
     }
     return {};
-  }
-
-  void keep_recipe() {
-    if (!resumed_) return;
-    if (const auto record = federation::load_run_record(*resumed_))
-      request_.config.training.takes_first_heldout = !record->samples_heldout;
-    for (const std::string& hospital : config().hospital_names()) {
-      const auto kept = kept_settings(*resumed_, hospital);
-      if (kept && !kept->empty()) return federation::keep_begun_recipe(*kept, request_.config);
-    }
   }
 
   Status choose_hospitals() {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/characters.hpp"
 #include "hippocrypt/check.hpp"
 #include "task/notes/reading/fields.hpp"
 
@@ -72,18 +73,24 @@ void add_findings(const NoteFileReport& report, bool losses, std::vector<std::st
   }
 }
 
-void add_left_out(const NoteFileReport& report, std::vector<std::string>& out) {
-  const auto add = [&out](const char* what, std::size_t count) {
-    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
-  };
-  add("as there is no text to learn from", report.without_text);
-  add("as their patient ID is empty", report.without_patient);
-  add("as duplicates", report.repeated);
-  add_findings(report, true, out);
+constexpr Finding damaged_notes{"damaged", "notes with some replacement characters (U+FFFD)", true};
+constexpr std::string_view replacement_character = "\uFFFD";
+
+std::size_t count_occurrences(std::string_view text, std::string_view part) {
+  std::size_t count = 0;
+  for (auto at = text.find(part); at != text.npos; at = text.find(part, at + part.size())) ++count;
+  return count;
 }
 
-void add_sentences(const std::vector<std::string>& sentences, std::vector<std::string>& out) {
-  out.insert(out.end(), sentences.begin(), sentences.end());
+/// People write single question marks too, so only runs of them count as lost characters.
+bool is_garbled(std::string_view text) {
+  const std::size_t lost =
+      count_occurrences(text, replacement_character) + 3 * count_occurrences(text, "???");
+  return lost > 0 && 10 * lost > count_characters(text);
+}
+
+bool has_text_that(const Note& note, const auto& fits) {
+  return fits(note.text) || fits(note.prompt) || std::ranges::any_of(note.turns, fits, &Turn::text);
 }
 
 }  // namespace
@@ -109,19 +116,19 @@ std::size_t NoteFileReport::count_of(std::string_view key) const {
 
 std::vector<std::string> describe_losses(const NoteFileReport& report) {
   std::vector<std::string> out;
-  if (report.replaced_sequences > 0) {
-    out.push_back(
-        fmt::format("characters that could not be read and are lost: {} in {} lines; export the "
-                    "notes as UTF-8",
-                    report.replaced_sequences, report.invalid_utf8_lines));
-  }
   if (report.rounded_ids > 0) {
     out.push_back(
         fmt::format("notes whose patient's id a spreadsheet has rounded: {}; several patients may "
                     "count as one, so export the ids as text",
                     report.rounded_ids));
   }
-  add_left_out(report, out);
+  const auto add = [&out](const char* what, std::size_t count) {
+    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
+  };
+  add("as there is no text to learn from", report.without_text);
+  add("as their patient ID is empty", report.without_patient);
+  add("as duplicates", report.repeated);
+  add_findings(report, true, out);
   return out;
 }
 
@@ -131,11 +138,17 @@ bool has_counted_patients(const NoteFileReport& report) {
          (report.train_patients + report.heldout_patients > 0 || report.notes == 0);
 }
 
-std::vector<std::string> describe_highlights(const NoteFileReport& report) {
-  std::vector<std::string> out;
-  if (has_counted_patients(report)) out.push_back(describe_patients(report));
-  add_left_out(report, out);
-  return out;
+void count_lost_characters(std::span<const Note> notes, NoteFileReport& report) {
+  const auto is_damaged = [](std::string_view text) {
+    return text.contains(replacement_character);
+  };
+  for (const Note& note : notes) {
+    if (has_text_that(note, is_garbled)) {
+      report.count(garbled_notes);
+    } else if (has_text_that(note, is_damaged)) {
+      report.count(damaged_notes);
+    }
+  }
 }
 
 std::string describe_patients(const NoteFileReport& report) {
@@ -156,8 +169,8 @@ std::string describe_patients(const NoteFileReport& report) {
 
 std::vector<std::string> describe(const NoteFileReport& report, FileNames file_names) {
   const bool shows_names = file_names == FileNames::shown;
-  std::vector<std::string> out{fmt::format("{} in {}{}", format_words(report),
-                                           report.encoding, container_words(report))};
+  std::vector<std::string> out{
+      fmt::format("{} in {}{}", format_words(report), report.encoding, container_words(report))};
   if (report.format != NoteFormat::folder && report.format != NoteFormat::supplied) {
     if (std::string used = fields_used(report.fields); !used.empty())
       out.push_back(std::move(used));
@@ -169,14 +182,14 @@ std::vector<std::string> describe(const NoteFileReport& report, FileNames file_n
                                : fmt::format("{} of the files", report.ignored_files.size())));
   }
   out.push_back(describe_patients(report));
-  add_sentences(report.doubts, out);
+  out.append_range(report.doubts);
   if (!report.has_split) {
     out.emplace_back("about one patient in ten is held out for evaluation, chosen by the id");
   }
   add_findings(report, false, out);
-  add_sentences(report.remarks, out);
-  add_sentences(describe_losses(report), out);
-  if (shows_names) add_sentences(report.named_remarks, out);
+  out.append_range(report.remarks);
+  out.append_range(describe_losses(report));
+  if (shows_names) out.append_range(report.named_remarks);
   return out;
 }
 

@@ -3,12 +3,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "hippocrypt/notice.hpp"
+#include "task/notes/note.hpp"
 #include "task/notes/origin_marks.hpp"
 
 namespace hippocrypt::notes {
@@ -46,6 +48,9 @@ struct Finding {
   bool changes_reading = false;
   bool differs_in_earlier_run = false;  ///< ReadOptions::is_of_earlier_run gives other notes
 };
+
+inline constexpr Finding garbled_notes{
+    "garbled", "notes in which over a tenth of a text is replacement characters or ???", true};
 
 struct FindingCount {
   Finding finding;
@@ -90,6 +95,7 @@ struct NoteFileReport {
   std::size_t lines = 0;  ///< all lines, also blank ones; in a folder, files
   std::size_t blank_lines = 0;
   std::size_t notes = 0;
+  std::size_t found_notes = 0;  ///< counts them before any is left out by its patient or split
   std::size_t train_patients = 0;
   std::size_t heldout_patients = 0;
   std::size_t median_notes = 0;  ///< of a patient
@@ -135,7 +141,7 @@ std::string describe_patients(const NoteFileReport& report);
 /// Returns whether a field names the patients, and they were counted.
 bool has_counted_patients(const NoteFileReport& report);
 
-/// Returns the sentences of `describe` that count the patients and the notes that were left out.
-std::vector<std::string> describe_highlights(const NoteFileReport& report);
+/// Counts the notes whose characters a wrong conversion has replaced, often before their export.
+void count_lost_characters(std::span<const Note> notes, NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

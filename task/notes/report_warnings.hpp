@@ -1,12 +1,13 @@
 #pragma once
 // What callers of read_notes derive from a report besides its summary.
 
+#include <fmt/ranges.h>
+
 #include <string>
 #include <vector>
 
 #include "hippocrypt/notice.hpp"
 #include "task/notes/note_report.hpp"
-#include "task/notes/read_options.hpp"
 #include "task/notes/suggestions.hpp"
 
 namespace hippocrypt::notes {
@@ -28,49 +29,36 @@ inline std::vector<Notice> pair_notices(const NoteFileReport& report, const std:
   return notices;
 }
 
-/// Returns both, the doubts that were no errors, and the losses, each behind the `name` of the
-/// notes.
+/// Returns one warning about all that was lost or left out, or none.
+inline std::vector<Notice> loss_warnings(const NoteFileReport& report, const std::string& name) {
+  const std::vector<std::string> losses = describe_losses(report);
+  if (losses.empty()) return {};
+  return {Notice::warning("notes_left_out", fmt::format("{}: {}", name, fmt::join(losses, "; ")))};
+}
+
+/// Returns all three, and the doubts that were no errors, each behind the `name` of the notes.
 inline std::vector<Notice> reading_warnings(const NoteFileReport& report, const std::string& name) {
   const std::string prefix = name + ": ";
-  const std::vector<std::string> losses = describe_losses(report);
   std::vector<Notice> warnings = case_warnings(report, name);
-  for (Notice& notice : pair_notices(report, name)) warnings.push_back(std::move(notice));
+  warnings.append_range(pair_notices(report, name));
   for (const auto& doubt : report.doubts)
     warnings.push_back(Notice::warning("notes_doubt", prefix + doubt));
-  for (const auto& loss : losses)
-    warnings.push_back(Notice::warning("notes_left_out", prefix + loss));
+  warnings.append_range(loss_warnings(report, name));
   if (auto dropped = dropped_marks_warning(report, name)) warnings.push_back(std::move(*dropped));
   return warnings;
 }
 
-/// Returns the findings that earlier releases read differently; empty if there are none.
-inline std::string changes_of_reading(const NoteFileReport& report) {
-  std::string text;
+/// Returns what reading has dropped and changed, for whoever prepares or starts a training run.
+inline std::vector<Notice> losses_and_changes(const NoteFileReport& report,
+                                              const std::string& name) {
+  std::vector<Notice> notices = loss_warnings(report, name);
+  std::string changes;
   for (const auto& [finding, count] : report.findings) {
-    if (!finding.changes_reading) continue;
-    text.append(text.empty() ? "" : "; ").append(finding.words).append(": ");
-    text.append(std::to_string(count));
+    if (finding.changes_reading && !finding.is_loss)
+      changes += fmt::format("{} {}: {}", changes.empty() ? ':' : ';', finding.words, count);
   }
-  return text;
-}
-
-/// Returns the options with other markup and other rules, where those may give other notes. An
-/// account may have been charged for the same notes in such a form.
-inline std::vector<ReadOptions> other_ways_to_read(ReadOptions options,
-                                                   const NoteFileReport& report) {
-  const bool keeps = options.markup == "keep", may_differ = !changes_of_reading(report).empty();
-  options.needs_patients = false;
-  std::vector<ReadOptions> ways{options};
-  if (keeps || may_differ) ways.emplace_back(options).markup = keeps ? "convert" : "keep";
-  const bool is_annotated = !report.fields.label.empty() || report.format == NoteFormat::pubtator;
-  if (may_differ || is_annotated || options.has_first_rules()) {
-    for (ReadOptions way : std::vector{ways}) {
-      way.rules = options.has_first_rules() ? "2" : "1";
-      ways.push_back(std::move(way));
-    }
-  }
-  ways.erase(ways.begin());
-  return ways;
+  if (!changes.empty()) notices.push_back(Notice::info("notes_read", name + changes));
+  return notices;
 }
 
 }  // namespace hippocrypt::notes

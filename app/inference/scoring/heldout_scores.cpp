@@ -45,7 +45,7 @@ Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
 Result<ReviewQueue> score_heldout_of_run(const ReviewOptions& options, const Pipeline& pipeline,
                                          ProgressListener& progress) {
   const std::filesystem::path run = run_of_models(pipeline.models());
-  const auto config = config_with_notes_of(run);
+  auto config = config_with_notes_of(run);
   if (run.empty() || !config) {
     return Error{
         Errc::invalid_config,

@@ -23,9 +23,11 @@ void warn_of_unchecked(const std::string& cause, ProgressListener& progress) {
 }
 
 std::set<std::string> patients_seen_by(const std::filesystem::path& run,
-                                       const federation::FederationConfig& config,
+                                       federation::FederationConfig config,
                                        const task::ScoredNotes& scored,
                                        ProgressListener& progress) {
+  if (const auto changes = check_evaluated_notes(run, config); !changes || !changes->empty())
+    warn_of_unchecked("the training notes of " + run_name_of(run) + " have changed", progress);
   std::set<std::string> ids;
   std::set<std::pair<std::string, std::string>> texts;
   for (const auto& [path, reading] : note_sources(config)) {
@@ -37,8 +39,6 @@ std::set<std::string> patients_seen_by(const std::filesystem::path& run,
       texts.emplace(file->report.has_patients ? note.patient_id : "", digest_of_note(note));
     }
   }
-  if (const auto changes = check_evaluated_notes(run, config); !changes || !changes->empty())
-    warn_of_unchecked("the training notes of " + run_name_of(run) + " have changed", progress);
   std::set<std::string> seen, same_ids;
   for (std::size_t i = 0; i < scored.notes.size(); ++i) {
     const std::string &id = scored.keys[i].first, &patient = scored.notes[i].patient_id;

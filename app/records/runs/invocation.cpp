@@ -19,6 +19,9 @@ constexpr federation::JsonFormat invocation_format{
     1, 1U << 20, 16, ": not a file that a run has written; give the run's configuration file",
     true};
 
+constexpr const char* second_rules_mark = "reading_rules_2";
+constexpr const char* present_rules_mark = "reading_rules_3";
+
 std::filesystem::path file_in(const std::filesystem::path& run_folder) {
   return run_folder / "invocation.json";
 }
@@ -56,6 +59,12 @@ Result<SavedInvocation> load_invocation(const std::filesystem::path& run_folder)
                      "configuration of your own"};
   }
   return std::move(*saved);
+}
+
+Result<federation::FederationConfig> as_run_has_read(const std::filesystem::path& run_folder,
+                                                     Result<federation::FederationConfig> config) {
+  if (config) keep_earlier_reading(run_folder, *config);
+  return config;
 }
 
 }  // namespace
@@ -100,11 +109,27 @@ Result<Document> document_of_run(const std::filesystem::path& run_folder) {
   return written.document();
 }
 
+Status mark_reading_rules(const std::filesystem::path& run_folder) {
+  return write_file_atomically(run_folder / present_rules_mark, ByteView{});
+}
+
+bool has_second_reading_rules(const std::filesystem::path& run_folder) {
+  return is_there(run_folder / present_rules_mark) || is_there(run_folder / second_rules_mark);
+}
+
+bool keep_earlier_reading(const std::filesystem::path& run_folder,
+                          federation::FederationConfig& config) {
+  if (is_there(run_folder / present_rules_mark)) return false;
+  for (federation::HospitalConfig& hospital : config.hospitals)
+    hospital.note_fields.is_of_earlier_run = true;
+  return true;
+}
+
 Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
                                                    const std::optional<Invocation>& instead) {
-  if (instead) return load_config(instead->config, instead->overrides);
+  if (instead) return as_run_has_read(run_folder, load_config(instead->config, instead->overrides));
   HIPPOCRYPT_TRY(const WrittenSettings written, written_settings_of(run_folder));
-  return written.config();
+  return as_run_has_read(run_folder, written.config());
 }
 
 Result<federation::FederationConfig> config_with_notes_of(const std::filesystem::path& run_folder) {
@@ -112,11 +137,11 @@ Result<federation::FederationConfig> config_with_notes_of(const std::filesystem:
   if (own) return own;
   if (is_there(file_in(run_folder))) {
     HIPPOCRYPT_TRY(const Invocation invocation, invocation_of_run(run_folder));
-    return load_config(invocation.config, invocation.overrides);
+    return as_run_has_read(run_folder, load_config(invocation.config, invocation.overrides));
   }
   if (const auto file = site_file_of_run(run_folder)) {
     HIPPOCRYPT_TRY(const auto site, load_site(*file, {}));
-    return load_federation_of(site);
+    return as_run_has_read(run_folder, load_federation_of(site));
   }
   if (own.error().code != Errc::not_found) return own;
   return Error{Errc::invalid_config,

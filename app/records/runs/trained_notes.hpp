@@ -34,8 +34,9 @@ struct NotesChange {
 Result<std::vector<federation::Setting>> kept_settings(const std::filesystem::path& run_folder,
                                                        const std::string& hospital);
 
-/// Marks a new run as one for which the reading rules default to version 2. Errors: io.
-Status mark_reading_rules(const std::filesystem::path& run_folder);
+/// Does what keep_earlier_reading does, and returns the same. It also reads such a run's notes, to
+/// give each hospital the encoding with which they have the fingerprint that the run has kept.
+bool restore_reading(const std::filesystem::path& run_folder, federation::FederationConfig& config);
 
 /// Returns nothing if `chosen`, the notes after choose_participants, are those of the run, or if
 /// the run has kept no fingerprint for this hospital. `chosen` is null if they can no longer be
@@ -44,11 +45,12 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
                                         const federation::FederationConfig& config,
                                         std::size_t index, const notes::NoteFile* chosen);
 
-/// Checks that an evaluation will not take patients that the run has trained on for held-out ones.
-/// Returns a warning for each hospital whose file has changed; notes that cannot be read are left
-/// to the evaluation. Errors: mismatch (the notes are now read differently).
+/// Calls restore_reading, and checks that an evaluation will not take patients that the run has
+/// trained on for held-out ones. Returns a warning for each hospital whose file has changed; notes
+/// that cannot be read are left to the evaluation. Errors: mismatch (the notes are now read
+/// differently).
 Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& run_folder,
-                                                  const federation::FederationConfig& config);
+                                                  federation::FederationConfig& config);
 
 /// Returns the name of the run in a folder.
 std::string run_name_of(const std::filesystem::path& run_folder);

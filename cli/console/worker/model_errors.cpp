@@ -16,11 +16,11 @@ namespace hippocrypt::cli {
 namespace {
 
 Result<task::ScoredNotes> heldout_notes_of(const std::filesystem::path& adapter) {
-  HIPPOCRYPT_TRY(const auto config, config_of_adapter(adapter));
+  HIPPOCRYPT_TRY(auto config, config_of_adapter(adapter));
+  HIPPOCRYPT_TRY(const auto warnings, check_evaluated_notes(adapter.parent_path(), config));
   HIPPOCRYPT_TRY(task::ScoredNotes scored,
                  read_scored_notes(note_sources(config), ScoredPart::heldout));
   scored.run = adapter.parent_path();
-  HIPPOCRYPT_TRY(const auto warnings, check_evaluated_notes(adapter.parent_path(), config));
   scored.warnings.insert(scored.warnings.end(), warnings.begin(), warnings.end());
   return scored;
 }

@@ -53,13 +53,14 @@ std::string account_name(const FederationConfig& config, const HospitalConfig& h
 class CohortSelector {
  public:
   CohortSelector(const FederationConfig& config, std::size_t hospital, notes::NoteFile& file,
-                 std::filesystem::path home, WithdrawnPatients withdrawn)
+                 std::filesystem::path home, WithdrawnPatients withdrawn, const FormerIds& former)
       : config_{config},
         hospital_{config.hospitals[hospital]},
         listed_{config.charged_cohorts()},
         file_{file},
         home_{std::move(home)},
         withdrawn_{std::move(withdrawn)},
+        former_{former},
         selected_{.digests = digest_notes(file.notes)} {}
 
   Result<SelectedPatients> select(bool is_real) {
@@ -114,9 +115,12 @@ class CohortSelector {
   }
 
   Status check_withdrawals_apply(const Reading& reading) {
-    HIPPOCRYPT_TRY(const std::string doubt,
+    HIPPOCRYPT_TRY(std::string doubt,
                    doubt_about_withdrawals(home_, account_name(config_, hospital_), withdrawn_,
                                            reading, file_.report.has_patients));
+    const auto has_withdrawn = [this](const std::string& id) { return withdrawn_.has_id(id); };
+    if (std::ranges::any_of(former_, has_withdrawn))
+      doubt = "holds patients who have withdrawn under IDs that were read in another encoding";
     if (doubt.empty()) return {};
     selected_.check.changed_ids = fmt::format(
         "{} {}; read it with the IDs that they had, or remove their notes and confirm that with "
@@ -204,7 +208,12 @@ class CohortSelector {
                    std::size_t new_ids, const std::vector<std::string>& earlier,
                    const IdForms& forms) {
     HIPPOCRYPT_TRY(const IdForms known_forms, recorded_id_forms(home_, hospital_.name));
-    const bool has_new_form = new_ids >= fewest_changed_ids && are_new_id_forms(forms, known_forms);
+    privacy::PatientTags former;
+    for (const std::string& id : former_) former.push_back(patient_id_tag(id));
+    const auto is_member = [](const auto& standing) { return standing.cohort != nullptr; };
+    const bool has_new_form =
+        (new_ids >= fewest_changed_ids && are_new_id_forms(forms, known_forms)) ||
+        std::ranges::any_of(members.standings(former), is_member);
     if (!has_new_form) {
       HIPPOCRYPT_TRY(const bool have_returned, have_patients_returned(home_, hospital_.name, key,
                                                                       members, selected_.digests));
@@ -246,6 +255,7 @@ class CohortSelector {
   notes::NoteFile& file_;
   const std::filesystem::path home_;
   const WithdrawnPatients withdrawn_;
+  const FormerIds& former_;
   SelectedPatients selected_;
 };
 
@@ -274,7 +284,7 @@ Result<WithdrawnPatients> withdrawn_for(const FederationConfig& config, std::siz
 }
 
 Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,
-                                        notes::NoteFile& file) {
+                                        notes::NoteFile& file, const FormerIds& former) {
   const HospitalConfig& own = config.hospitals[hospital];
   const auto home = ledger_home(config.privacy.ledger_home);
   if (!home || config.privacy.is_public) return SelectedPatients{};
@@ -289,7 +299,8 @@ Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::siz
   HIPPOCRYPT_TRY(auto withdrawn, withdrawn_for(config, hospital, *home));
   const bool is_real = has_real_notes(config, own, file.report);
   if (!is_real && withdrawn.empty()) return SelectedPatients{};
-  return CohortSelector{config, hospital, file, *home, std::move(withdrawn)}.select(is_real);
+  return CohortSelector{config, hospital, file, *home, std::move(withdrawn), former}.select(
+      is_real);
 }
 
 }  // namespace hippocrypt::federation

@@ -3,6 +3,7 @@
 // who have withdrawn (docs/explanation/cohorts.md).
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,9 @@
 #include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
+
+/// Holds the IDs that patients of an export had in an earlier reading of it.
+using FormerIds = std::set<std::string>;
 
 /// Says what a run has found out about its patients before it begins.
 struct PatientCheck {
@@ -42,7 +46,7 @@ Result<WithdrawnPatients> withdrawn_for(const FederationConfig& config, std::siz
 /// Errors: invalid_config (no patient is left to a hospital that trains alone), mismatch (returning
 /// patients cannot be recognised), those of HospitalAccount::preview and of the home's files.
 Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,
-                                        notes::NoteFile& file);
+                                        notes::NoteFile& file, const FormerIds& former = {});
 
 /// Returns whether the hospital takes part even without a patient to train on, so that its absence
 /// cannot show that its cohorts are empty.

@@ -28,6 +28,7 @@ struct Pools {
 
 void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
   all.has_patients &= one.has_patients;
+  all.found_notes += one.found_notes;
   all.rounded_ids += one.rounded_ids;
   all.without_text += one.without_text;
   all.without_patient += one.without_patient;

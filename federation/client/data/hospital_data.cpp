@@ -188,7 +188,8 @@ Error no_usable_note(const std::string& name, const task::SequenceBuilder& cut) 
 
 void report_reading(const notes::NoteFile& file, const task::TaskConfig& task, DataReport& report) {
   report.reading = notes::describe(file.report);
-  report.highlights = notes::describe_highlights(file.report);
+  if (notes::has_counted_patients(file.report))
+    report.highlights.push_back(notes::describe_patients(file.report));
   report.invalid_utf8_lines = file.report.invalid_utf8_lines;
   for (const Notice& notice : file.report.pairs.notices) {
     if (notice.code == "columns") {

@@ -43,7 +43,7 @@ std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units);
 /// What had to be changed on the way; shown to the hospital, never sent.
 struct DataReport : task::SequenceReport {
   std::vector<std::string> reading;     ///< how the file was read: notes::describe
-  std::vector<std::string> highlights;  ///< those of them that notes::describe_highlights gives
+  std::vector<std::string> highlights;  ///< those of them that even a brief output shows
   std::vector<Notice> warnings;         ///< what makes a training worse than it need be
   std::size_t patients_beyond = 0;      ///< left out, because privacy.patients is lower
   std::size_t outside_share = 0;        ///< patients left out by the hospital's share

@@ -3,11 +3,63 @@
 #include <algorithm>
 #include <set>
 
+#include "base/ascii_prefix.hpp"
+#include "base/short_hashes.hpp"
 #include "federation/client/data/note_tagging.hpp"
-#include "task/notes/report_warnings.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "privacy/registry/registry_file.hpp"
+#include "privacy/registry/split_record.hpp"
 
 namespace hippocrypt::federation {
 namespace {
+
+bool has_finding(const notes::NoteFileReport& report, bool notes::Finding::*property) {
+  return std::ranges::any_of(report.findings,
+                             [property](const auto& one) { return one.finding.*property; });
+}
+
+/// Returns the options with other markup and other rules, where those may give other notes. An
+/// account may have been charged for the same notes in such a form.
+std::vector<notes::ReadOptions> other_ways_to_read(notes::ReadOptions options,
+                                                   const notes::NoteFileReport& report) {
+  const bool keeps = options.markup == "keep",
+             may_differ = has_finding(report, &notes::Finding::changes_reading);
+  options.needs_patients = false;
+  std::vector<notes::ReadOptions> ways{options};
+  if (keeps || may_differ) ways.emplace_back(options).markup = keeps ? "convert" : "keep";
+  const bool is_annotated =
+      !report.fields.label.empty() || report.format == notes::NoteFormat::pubtator;
+  if (may_differ || is_annotated || options.has_first_rules()) {
+    for (notes::ReadOptions way : std::vector{ways}) {
+      way.rules = options.has_first_rules() ? "2" : "1";
+      ways.push_back(std::move(way));
+    }
+  }
+  ways.erase(ways.begin());
+  return ways;
+}
+
+/// Returns `options` as a stored run may have had them, if that can give other notes than `report`
+/// describes.
+std::vector<notes::ReadOptions> ways_of_earlier_runs(notes::ReadOptions options,
+                                                     const notes::NoteFileReport& report) {
+  const bool names_encoding = !options.encoding.empty();
+  if (options.is_of_earlier_run ||
+      (!names_encoding && !has_finding(report, &notes::Finding::differs_in_earlier_run)))
+    return {};
+  options.is_of_earlier_run = true;
+  options.needs_patients = false;
+  if (!names_encoding) return {options};
+  std::vector<notes::ReadOptions> ways;
+  for (const char* encoding : earlier_encodings) ways.emplace_back(options).encoding = encoding;
+  return ways;
+}
+
+std::set<std::string_view> patient_ids_in(const notes::NoteFile& file) {
+  std::set<std::string_view> ids;
+  for (const notes::Note& note : file.notes) ids.insert(note.patient_id);
+  return ids;
+}
 
 /// Adds the other version of the rules for pairs, which may give other texts and other IDs.
 void add_other_pair_readings(notes::ReadOptions own, const notes::NoteFile& file,
@@ -40,13 +92,16 @@ std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& confi
   // Another account may have chosen other notes of the same patients.
   notes::ReadOptions unfiltered = hospital.note_fields;
   unfiltered.where.clear();
-  auto ways = notes::other_ways_to_read(unfiltered, read.file.report);
+  auto ways = other_ways_to_read(unfiltered, read.file.report);
   std::set<std::string_view> chosen;
   if (!hospital.note_fields.where.empty()) {
     ways.push_back(unfiltered);
     for (const notes::Note& note : read.file.notes) chosen.insert(note.patient_id);
   }
   add_other_pair_readings(unfiltered, read.file, ways);
+  for (const notes::ReadOptions& way : std::vector{ways})
+    ways.append_range(ways_of_earlier_runs(way, read.file.report));
+  ways.append_range(ways_of_earlier_runs(unfiltered, read.file.report));
   for (auto& options : ways) {
     // Tags do not depend on the join, which the further notes might stop.
     if (!chosen.empty()) options.label_file = options.label = options.within = options.date = "";
@@ -66,17 +121,43 @@ bool had_other_ids(const HospitalConfig& hospital, const notes::NoteFile& file) 
   // Without patients, an ID is derived from the text and its facts.
   const bool may_differ = file.report.has_patients
                               ? file.report.count_of("joined_patients") > 0
-                              : !notes::other_ways_to_read(options, file.report).empty();
+                              : !other_ways_to_read(options, file.report).empty();
   if (!may_differ || hospital.notes.empty() || options.has_first_rules()) return false;
   options.rules = "1";
   options.needs_patients = false;
   const auto earlier = notes::read_notes(hospital.notes, options);
-  const auto ids_in = [](const notes::NoteFile& one) {
-    std::set<std::string_view> ids;
-    for (const notes::Note& note : one.notes) ids.insert(note.patient_id);
-    return ids;
-  };
-  return earlier && ids_in(*earlier) != ids_in(file);
+  return earlier && patient_ids_in(*earlier) != patient_ids_in(file);
+}
+
+FormerIds former_ids(const HospitalConfig& hospital, const notes::NoteFile& file) {
+  const auto is_ascii = [](const std::string& id) { return ascii_prefix(id) == id.size(); };
+  FormerIds former;
+  if (hospital.notes.empty() ||
+      (file.report.has_patients &&
+       std::ranges::all_of(file.notes, is_ascii, &notes::Note::patient_id)))
+    return former;
+  for (const notes::ReadOptions& way : ways_of_earlier_runs(hospital.note_fields, file.report)) {
+    const auto earlier = notes::read_notes(hospital.notes, way);
+    if (!earlier) continue;
+    const std::set<std::string_view> present = patient_ids_in(file);
+    for (const notes::Note& note : earlier->notes) {
+      if (!present.contains(note.patient_id)) former.insert(note.patient_id);
+    }
+  }
+  return former;
+}
+
+bool has_split_any(const FederationConfig& config, std::size_t hospital, const FormerIds& ids) {
+  const auto home = ledger_home(config.privacy.ledger_home);
+  if (ids.empty() || !home) return false;
+  const auto known = privacy::tags_of_both_sides(*home, config.hospitals[hospital].name);
+  if (!known) return false;
+  const auto registry = privacy::RegistryFile::open(*home);
+  if (!registry) return false;  // Opening the account reports that.
+  const NumberHmac key{registry->key.for_note_tags()};
+  return std::ranges::any_of(ids, [&](const std::string& id) {
+    return privacy::has_tag(known->certain, privacy::tag_of(key.of(split_id_tag(id))));
+  });
 }
 
 }  // namespace hippocrypt::federation

@@ -76,10 +76,14 @@ Result<HospitalNotes> RunNotes::load(std::size_t hospital) {
                                          config_.privacy.unit));
   if (config_.privacy.unit == PrivacyUnit::note)
     HIPPOCRYPT_TRY_VOID(check_cases_of_notes(config_.hospitals[hospital], own.file.report.cases));
-  const bool has_new_ids = config_.privacy.ledger == LedgerPlace::dataset &&
-                           !own.file.report.has_split &&
-                           had_other_ids(config_.hospitals[hospital], own.file);
-  HIPPOCRYPT_TRY(auto selected, select_cohorts(config_, hospital, own.file));
+  const bool has_account = config_.privacy.ledger == LedgerPlace::dataset;
+  const FormerIds former = has_account || config_.privacy.is_internal
+                               ? former_ids(config_.hospitals[hospital], own.file)
+                               : FormerIds{};
+  const bool has_new_ids = has_account && !own.file.report.has_split &&
+                           (has_split_any(config_, hospital, former) ||
+                            had_other_ids(config_.hospitals[hospital], own.file));
+  HIPPOCRYPT_TRY(auto selected, select_cohorts(config_, hospital, own.file, former));
   if (config_.evaluation.is_enabled()) {
     HIPPOCRYPT_TRY(own.scored, scored_units(config_, hospital, own.file));
   }

@@ -328,12 +328,14 @@ Result<NoteFile> NoteSource::finish() {
   HIPPOCRYPT_TRY_VOID(settle_notes(evidence_.holds_prose(), are_ids_numbers_));
   HIPPOCRYPT_TRY_VOID(in_file(path, clinical->finish_annotations()));
   if (gathered_.notes.empty()) return no_notes();
+  report.found_notes = gathered_.notes.size();
   HIPPOCRYPT_TRY_VOID(name_used_fields());
   HIPPOCRYPT_TRY_VOID(in_file(path, choose_heldout(gathered_, options().heldout, report)));
   null_markers_.add_to(report);
   HIPPOCRYPT_TRY_VOID(settle_patients());
   HIPPOCRYPT_TRY_VOID(options().is_verbatim ? group_verbatim() : group());
   HIPPOCRYPT_TRY_VOID(settle_cases());
+  if (keeps_texts) count_lost_characters(gathered_.notes, report);
   return finished_file(gathered_.notes.size());
 }
 

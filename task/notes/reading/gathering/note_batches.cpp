@@ -151,6 +151,7 @@ Status NoteSource::finish_batch() {
   HIPPOCRYPT_TRY_VOID(complete_batch());
   report.has_patients = batches->assumed.value_or(batches->found).has_patients;
   HIPPOCRYPT_TRY_VOID(clinical->settle_cases(gathered_));
+  count_lost_characters(gathered_.notes, report);
   batches->notes += gathered_.notes.size();
   batches->digests.push_back(digest_of_batch(gathered_.notes));
   if (batches->visit && !gathered_.notes.empty())
