@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "app/planning/remaining_run.hpp"
+#include "app/records/runs/invocation.hpp"
 #include "app/settings/document.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/planned_count.hpp"
@@ -71,7 +73,8 @@ std::vector<std::string> hospitals_of(const NoteSources& sources) {
   return names;
 }
 
-Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sources) {
+Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sources,
+                                   const std::filesystem::path& resumed) {
   HIPPOCRYPT_TRY(const Document document, Document::load(config.file(), config.overrides()));
   if (!sources.empty()) {
     // A mistyped name is reported as such, and not as the notes that its hospital then lacks.
@@ -88,6 +91,7 @@ Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sour
                             "is for a study; set it to false, and count in a run of its own with "
                             "evaluation.count");
   }
+  if (!resumed.empty()) keep_earlier_reading(resumed, resolved);
   return with_note_sources({std::move(resolved), {}, {}}, sources);
 }
 
@@ -101,6 +105,7 @@ Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& source
   }
   HIPPOCRYPT_TRY(auto resolved, load_federation_of(site));
   HIPPOCRYPT_TRY_VOID(check_note_sources(sources, {site.name}, resolved.privacy));
+  keep_reading_of_site(site.hospital.folder, resolved);
   return with_note_sources({std::move(resolved), {}, std::move(site)}, sources);
 }
 

@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "base/text.hpp"
+#include "federation/client/data/loss_check.hpp"
 #include "task/notes/case_report.hpp"
 #include "task/notes/reading/field_names.hpp"
 #include "task/notes/reading/fields.hpp"
@@ -111,11 +112,7 @@ Status survey_source(NotesSource& source, const Dialogue& user, NotesSurvey& sur
     survey.most_notes = std::max(survey.most_notes, static_cast<std::size_t>(trained));
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       user.note(*dropped);
-    for (const notes::Finding& finding : {notes::unreviewed_suggestions, notes::rejected_answers}) {
-      if (const std::size_t count = file.report.count_of(finding.key))
-        user.note(Notice::warning("notes_left_out",
-                                  fmt::format("{}: {}: {}", source.path, finding.words, count)));
-    }
+    user.note_all(federation::reading_forecast(file.report, source.path, source.fields));
     return {};
   }
   const std::string alone = ", or, if no two notes are of the same patient, give --patient none";

@@ -49,9 +49,10 @@ class BlankAnswers(ProgramTest):
         self.assertEqual(scores["notes"], 22)
 
     def test_a_script_must_say_what_many_blanks_mean(self) -> None:
-        self.assertRegex(self.refusal(*INIT), "--uncoded none.*--uncoded unknown")
-        self.succeed(*INIT, "--uncoded=unknown")
-        self.assertIn('uncoded = "unknown"', (self.folder / "study.toml").read_text())
+        self.succeed(*INIT)
+        self.assertRegex(self.refusal("train", "study.toml"), "12 of 24 notes have a blank answer.*--uncoded none")
+        self.succeed(*INIT, "--uncoded=unknown", "--set=run.steps_per_round=1", "--output=known.toml")
+        self.assertIn("blank", self.succeed("train", "known.toml"))
 
 
 if __name__ == "__main__":
