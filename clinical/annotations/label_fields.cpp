@@ -13,10 +13,10 @@
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "clinical/annotations/converter.hpp"
-#include "clinical/annotations/python_lists.hpp"
 #include "clinical/annotations/tokens.hpp"
 #include "clinical/registry/case_columns.hpp"
 #include "task/notes/note_line.hpp"
+#include "task/notes/reading/clinical_readers.hpp"
 #include "task/notes/reading/gathering/null_markers.hpp"
 #include "task/notes/reading/json_fields.hpp"
 #include "task/notes/reading/patient_id.hpp"
@@ -305,7 +305,7 @@ std::optional<std::vector<std::string>> labels_in_cell(std::string_view cell,
 }
 
 std::optional<bool> class_in_cell(std::string_view cell, NoteFileReport& report) {
-  const std::string value = lower(cell);
+  const std::string value = lower(plain_id(cell));
   if (has_word("1 1.0 true yes y x", value)) return true;
   if (has_word("0 0.0 false no n", value)) return false;
   if (!value.empty()) report.count(unusable_labels);

@@ -1,10 +1,13 @@
-#include "clinical/annotations/python_lists.hpp"
+// Reads the lists that Python has printed.
 
 #include <algorithm>
 #include <vector>
 
+#include "base/characters.hpp"
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "task/notes/reading/clinical_readers.hpp"
 #include "task/notes/words.hpp"
 
 namespace hippocrypt::notes {
@@ -17,6 +20,16 @@ void append_python_string(std::string_view& rest, std::string& json) {
   for (; i < rest.size() && rest[i] != rest[0]; ++i) {
     const bool is_escaped = rest[i] == '\\' && i + 1 < rest.size();
     const char c = rest[is_escaped ? ++i : i];
+    // JSON has no escape with eight digits.
+    constexpr std::size_t digits = 8;
+    const auto code = is_escaped && c == 'U'
+                          ? parse_number<std::uint32_t>(rest.substr(i + 1, digits), 16)
+                          : std::nullopt;
+    if (code) {
+      json += utf8_of(*code);
+      i += digits;
+      continue;
+    }
     if (c == '"' || (is_escaped && c != '\'')) json += '\\';
     json += is_escaped && c == 'x' ? "u00" : std::string{c};
   }

@@ -14,6 +14,7 @@
 #include "base/utf8.hpp"
 #include "clinical/deidentify/moved_spans.hpp"
 #include "task/notes/origin_marks.hpp"
+#include "task/notes/reading/json_fields.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -32,6 +33,7 @@ Result<Json> parse(std::string_view line) {
     return Error{Errc::malformed, fmt::format("nested more than {} deep", max_json_depth)};
   }
   Json note = parse_ordered_json(line, max_json_depth);
+  if (!note.is_object()) note = parse_ordered_json(notes::as_strict_json(line), max_json_depth);
   if (!note.is_object()) return Error{Errc::malformed, "not a JSON object"};
   return note;
 }

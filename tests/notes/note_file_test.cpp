@@ -138,7 +138,7 @@ TEST_F(NoteFileTest, MalformedConversationsAreNamed) {
   malformed("[\"a\"]", "an entry of the messages is a string; it must be an object");
   malformed("[[" + turn + "]]", "an entry of the messages is an array; it must be an object");
   malformed(R"([{"role":["a"]}])", "the role of a message is an array; it must be a string");
-  malformed(R"([{"content":null}])", "the text of a message is null; it must be a string");
+  malformed(R"([{"content":null}])", "a message has no 'role'");
   malformed(R"([{"role":"doctor"}])", "the role of a message must be");
   malformed(R"([{"role":"user"}])", "a message has no 'content'");
   malformed(R"([{"content":"a"}])", "a message has no 'role'");
@@ -164,12 +164,12 @@ TEST_F(NoteFileTest, OtherFieldsArePassedOverAndListedOnce) {
 
 TEST_F(NoteFileTest, EndlessNewNamesOfFieldsAreNotAllKept) {
   std::string bytes;
-  for (int i = 0; i < 2000; ++i) {
+  for (std::size_t i = 0; i < max_columns + 100; ++i) {
     bytes += R"({"text":"a","field)" + std::to_string(i) + "\":1}\n";
   }
   const auto file = notes_of(bytes);
-  EXPECT_EQ(file.notes.size(), 2000U);
-  EXPECT_LT(file.report.ignored.size(), 600U);
+  EXPECT_EQ(file.notes.size(), max_columns + 100);
+  EXPECT_LE(file.report.ignored.size(), max_columns);
 }
 
 TEST_F(NoteFileTest, OverlongNamesAndControlCharactersAreRefused) {

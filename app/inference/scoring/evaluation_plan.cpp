@@ -12,6 +12,7 @@
 #include "clinical/pipeline/term_lists.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/notes/option_table.hpp"
+#include "task/notes/reading/chat_turns.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -137,6 +138,11 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options) {
                          sources.back().fields);
   }
   HIPPOCRYPT_TRY(plan.scored, read_scored_notes(sources, ScoredPart::heldout_or_all));
+  // Predictions are of the last answer, unless `generate` has answered a closing message.
+  if (reading.is_verbatim && reading.asked.reads_inputs &&
+      !notes::has_column(options.predictions, {}, "input_cut")) {
+    for (notes::Note& note : plan.scored.notes) notes::drop_closing_turns(note.turns);
+  }
   return plan;
 }
 

@@ -1,12 +1,16 @@
 #include "task/notes/reading/chat_messages.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <utility>
 
 #include "base/text.hpp"
+#include "task/notes/note_line.hpp"
 #include "task/notes/reading/json_fields.hpp"
 #include "task/notes/reading/pair_notices.hpp"
 #include "task/notes/reading/sources.hpp"
@@ -26,10 +30,15 @@ constexpr Speaker speakers[] = {{"system", Role::system},       {"developer", Ro
 
 bool names_speaker(const std::string& key) { return key == "role" || key == "from"; }
 bool names_words(const std::string& key) { return key == "content" || key == "value"; }
+bool names_calls(const std::string& key) { return key == "tool_calls" || key == "function_call"; }
 
-Result<std::vector<JsonField>> split_message(std::string_view object) {
-  return split_json(object,
-                    [](const std::string& key) { return names_speaker(key) || names_words(key); });
+/// Returns whether a field gives its message or part the role or type of a tool's call or result.
+bool marks_tool(const JsonField& field) {
+  if (field.name != "type" && !names_speaker(field.name)) return false;
+  if (field.name != "type" && has_word("tool function observation ipython", lower(field.value)))
+    return true;
+  static const RE2 kind{"(?i)(\\w+_)?(tool|function)[-_](use|call|result|response)(s|_output)?"};
+  return RE2::FullMatch(field.value, kind);
 }
 
 Error not_a_string(std::string_view part, JsonType type) {
@@ -45,8 +54,8 @@ Result<Role> read_speaker(const JsonField& field) {
 }
 
 Result<std::string> read_words(JsonField field, NoteSource& source) {
-  if (field.type == JsonType::string) return std::move(field.value);
-  if (!field.is_nested()) return not_a_string("text", field.type);
+  if (field.type == JsonType::null) return std::string{};
+  if (!field.is_nested()) return std::move(field.value);
   HIPPOCRYPT_TRY(std::optional<std::string> text, read_text_parts(field.value, source));
   if (!text) source.report.count(json_messages);
   return std::move(text).value_or(std::move(field.value));
@@ -58,6 +67,16 @@ constexpr Finding ignored_weights{
     "ignored_weights", "messages whose weight is ignored, as it is neither 0 nor 1", true};
 constexpr Finding ignored_tool_calls{"ignored_tool_calls",
                                      "tool calls that are left out of their messages", true};
+constexpr Finding tool_turns{.key = "tool_turns",
+                             .words = "messages left out, as they call a tool or give its result",
+                             .is_loss = true,
+                             .differs_in_earlier_run = true};
+constexpr Finding tool_conversations{
+    "tool_conversations", "conversations that lose most of their text with the results of tools",
+    true};
+constexpr Finding python_messages{.key = "python_messages",
+                                  .words = "lists of messages read from Python's notation",
+                                  .differs_in_earlier_run = true};
 constexpr Finding ignored_reasoning{
     "ignored_reasoning", "messages whose reasoning_content or thinking is left out", true};
 constexpr Finding ignored_parts{
@@ -72,20 +91,14 @@ constexpr Finding chat_markers{
 /// Returns whether the field says that its message is not to be learned, and counts what is
 /// ignored.
 bool read_further_field(const JsonField& field, NoteFileReport& report) {
-  if (is_among({"", "null", "[]", "{}"}, field.value)) return false;
   if (is_among({"weight", "loss_weight", "train", "training", "loss", "masked"}, field.name)) {
     const bool is_zero = is_among({"0", "0.0", "false"}, lower(field.value));
     const bool is_one = is_among({"1", "1.0", "true"}, lower(field.value));
     if (!is_zero && !is_one) report.count(ignored_weights);
     return field.name == "masked" ? is_one : is_zero;
   }
-  if (is_among({"tool_calls", "function_call"}, field.name)) {
-    report.count(ignored_tool_calls);
-  } else if (is_among({"reasoning_content", "reasoning", "thinking"}, field.name)) {
-    report.count(ignored_reasoning);
-  } else {
-    report.count(ignored_parts);
-  }
+  const bool is_reasoning = has_word("reasoning_content reasoning thinking", field.name);
+  report.count(is_reasoning ? ignored_reasoning : ignored_parts);
   return false;
 }
 
@@ -96,28 +109,55 @@ bool has_chat_marker(std::string_view text) {
       [text](const char* marker) { return text.find(marker) != std::string_view::npos; });
 }
 
-Result<Turn> read_message(const JsonField& entry, NoteSource& source) {
+/// Removes the parts that call a tool or give its result, and returns whether there were any.
+Result<bool> remove_tool_parts(JsonField& content) {
+  if (content.type != JsonType::array || !content.value.contains("tool")) return false;
+  HIPPOCRYPT_TRY(std::vector<JsonField> parts, split_json(content.value));
+  const auto is_of_tool = [](const JsonField& part) {
+    const auto type = split_json(part.value, [](const std::string& key) { return key == "type"; });
+    return part.type == JsonType::object && type && std::ranges::any_of(*type, marks_tool);
+  };
+  if (std::erase_if(parts, is_of_tool) == 0) return false;
+  content.value =
+      fmt::format("[{}]", fmt::join(parts | std::views::transform(&JsonField::value), ","));
+  if (parts.empty()) content.type = JsonType::null;
+  return true;
+}
+
+struct ReadMessage {
+  Turn turn;
+  bool uses_tool = false;
+};
+
+/// Gives a tool's own message no words, and the user's role unless it is a call.
+Result<ReadMessage> read_message(const JsonField& entry, NoteSource& source) {
   if (entry.type != JsonType::object) {
     return Error{
         Errc::malformed,
         fmt::format("an entry of the messages is {}; it must be an object", to_string(entry.type))};
   }
   HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(entry.value));
-  bool is_masked = false;
+  if (const auto tool = std::ranges::find_if(fields, marks_tool); tool != fields.end())
+    return ReadMessage{{tool->value.ends_with("call") ? Role::assistant : Role::user, ""}, true};
+  bool is_masked = false, uses_tool = false;
   std::optional<Role> speaker;
   std::optional<std::string> words;
   for (JsonField& field : fields) {
     if (names_speaker(field.name)) {
       HIPPOCRYPT_TRY(speaker, read_speaker(field));
     } else if (names_words(field.name)) {
+      HIPPOCRYPT_TRY(const bool has_tool_parts, remove_tool_parts(field));
+      uses_tool |= has_tool_parts;
       HIPPOCRYPT_TRY(words, read_words(std::move(field), source));
-    } else {
-      is_masked |= read_further_field(field, source.report);
+    } else if (!is_among({"", "null", "[]", "{}"}, field.value)) {
+      uses_tool |= names_calls(field.name);
+      is_masked |= !names_calls(field.name) && read_further_field(field, source.report);
     }
   }
   const bool is_learned = !is_masked || speaker != Role::assistant;
   if (!is_learned) source.report.count(unlearned_answers);
-  if (speaker && words) return Turn{*speaker, std::move(*words), is_learned};
+  if (speaker && (words || uses_tool))
+    return ReadMessage{{*speaker, std::move(words).value_or(""), is_learned}, uses_tool};
   return Error{Errc::malformed,
                fmt::format("a message has no '{}'; it needs role and content, or from and value",
                            speaker ? "content" : "role")};
@@ -125,7 +165,7 @@ Result<Turn> read_message(const JsonField& entry, NoteSource& source) {
 
 Status refuse_media_part(const std::string& type) {
   if (!is_among({"image", "image_url", "input_image", "audio", "input_audio", "video", "file",
-                 "input_file", "tool_use", "tool_result"},
+                 "input_file"},
                 type))
     return {};
   return Error{Errc::malformed, fmt::format("a message has a part of the type '{}'; only text can "
@@ -152,27 +192,66 @@ std::optional<std::string> words_of_part(const std::vector<JsonField>& fields,
 
 }  // namespace
 
-bool begins_with_message(std::string_view json) {
+bool begins_with_message(std::string_view json, const ReadOptions& options) {
   if (!after_spaces(json).starts_with('[')) return false;
   const auto entries = split_json(json);
   if (!entries || entries->empty() || entries->front().type != JsonType::object) return false;
-  const auto fields = split_message(entries->front().value);
+  const auto fields = split_json(entries->front().value);
   if (!fields) return false;
   const auto is_speaker = [](const JsonField& field) {
     return names_speaker(field.name) && read_speaker(field).has_value();
   };
-  return std::ranges::any_of(*fields, is_speaker) &&
-         std::ranges::any_of(*fields, names_words, &JsonField::name);
+  const auto is_content = [&options](const JsonField& field) {
+    return names_words(field.name) || (names_calls(field.name) && !options.is_of_earlier_run);
+  };
+  return std::ranges::any_of(*fields, is_speaker) && std::ranges::any_of(*fields, is_content);
+}
+
+Result<bool> make_message_list(std::string& value, bool may_be_json, NoteSource& source) {
+  if (may_be_json && begins_with_message(value, source.options())) return true;
+  static const RE2 printed{R"((?is)^\s*[\[(]?\s*\{(.*\s)?['"](role|from)['"]: ?)"
+                           R"(['"](system|user|human|assistant|gpt)['"])"};
+  if (source.options().is_of_earlier_run || !RE2::PartialMatch(value, printed) || split_json(value))
+    return false;
+  std::string json = json_of_python(value);
+  if (json.starts_with('{')) json = '[' + json + ']';
+  if (!split_json(json)) {
+    return Error{Errc::malformed,
+                 "a list of messages is cut short, or is neither JSON nor a Python list; with "
+                 "pandas, write the table with to_json(orient=\"records\", lines=True)"};
+  }
+  source.report.count(python_messages);
+  value = std::move(json);
+  return true;
 }
 
 Result<std::vector<Turn>> read_messages(std::string_view list, NoteSource& source) {
   HIPPOCRYPT_TRY(const std::vector<JsonField> entries, split_json(list));
+  const bool drops_turns = !source.options().is_of_earlier_run;
   std::vector<Turn> turns;
-  turns.reserve(entries.size());
+  std::size_t result_bytes = 0;
+  bool follows_tool = false;
   for (const JsonField& entry : entries) {
-    HIPPOCRYPT_TRY(Turn turn, read_message(entry, source));
-    turns.push_back(std::move(turn));
+    HIPPOCRYPT_TRY(ReadMessage message, read_message(entry, source));
+    const bool is_answer = message.turn.role == Role::assistant;
+    const bool is_empty = is_blank(message.turn.text);
+    if (drops_turns && message.uses_tool && is_empty) {
+      source.report.count(tool_turns);
+      if (!is_answer) result_bytes += entry.value.size();
+    } else {
+      // What the assistant says before it uses a tool only announces that, if it answers
+      // afterwards.
+      if (drops_turns && follows_tool && is_answer && !is_empty && !turns.empty() &&
+          turns.back().role == Role::assistant) {
+        source.report.count(tool_turns);
+        turns.pop_back();
+      }
+      if (message.uses_tool) source.report.count(ignored_tool_calls);
+      turns.push_back(std::move(message.turn));
+    }
+    follows_tool = message.uses_tool;
   }
+  if (2 * result_bytes > list.size()) source.report.count(tool_conversations);
   return turns;
 }
 
@@ -203,6 +282,7 @@ Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSo
     if (!words) return std::optional<std::string>{};
     joined = joined ? std::move(*joined) + '\n' + *words : *words;
   }
+  if (!joined && thoughts > 0 && !source.options().is_of_earlier_run) joined.emplace();
   if (joined && thoughts > 0) source.report.count(ignored_reasoning);
   return joined;
 }

@@ -1,5 +1,5 @@
 #pragma once
-// The messages of a conversation in JSON, as OpenAI's API, ShareGPT and LLaMA-Factory write them.
+// The messages of a conversation in JSON, in the layouts of OpenAI, Anthropic and ShareGPT.
 
 #include <optional>
 #include <string>
@@ -9,17 +9,21 @@
 #include "hippocrypt/result.hpp"
 #include "task/notes/note.hpp"
 #include "task/notes/note_report.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::notes {
 
 class NoteSource;
 
 /// Returns whether `json` is a list whose first entry has a speaker and a text.
-bool begins_with_message(std::string_view json);
+bool begins_with_message(std::string_view json, const ReadOptions& options);
 
-/// Reads a list of messages. A text that is a list of parts is joined, and one that is other JSON
-/// stays compact JSON. The source counts the parts of messages that are left out. Errors:
-/// malformed.
+/// Returns whether a value is a list of messages: in JSON if it `may_be_json`, or as Python or
+/// NumPy print it, which is replaced by JSON. Errors: malformed (such a list is damaged).
+Result<bool> make_message_list(std::string& value, bool may_be_json, NoteSource& source);
+
+/// Reads a list of messages without their use of tools. A text that is a list of parts is joined,
+/// and other JSON stays compact JSON. The source counts what is left out. Errors: malformed.
 Result<std::vector<Turn>> read_messages(std::string_view list, NoteSource& source);
 
 /// Returns the text of a list of parts such as {"type": "text", "text": "..."}, a line for each,

@@ -9,6 +9,7 @@
 #include "base/trim.hpp"
 #include "task/notes/note_line.hpp"
 #include "task/notes/reading/chat_messages.hpp"
+#include "task/notes/reading/chat_turns.hpp"
 #include "task/notes/reading/json_fields.hpp"
 #include "task/notes/reading/pair_notices.hpp"
 #include "task/notes/reading/sources.hpp"
@@ -23,6 +24,12 @@ constexpr Finding system_fields{.key = "system_field",
 constexpr Finding history_fields{.key = "history_field",
                                  .words = "notes that include their history field",
                                  .changes_reading = true};
+constexpr Finding closing_turns{.key = "closing_turns",
+                                .words = "messages left out, as they follow the last answer",
+                                .differs_in_earlier_run = true};
+constexpr Finding further_lists{.key = "further_message_lists",
+                                .words = "lists read as turns of a conversation",
+                                .differs_in_earlier_run = true};
 
 /// What the model is given before the record's own prompt or messages.
 struct ChatContext {
@@ -42,8 +49,7 @@ bool is_empty_field(std::string_view value) {
   return is_blank(value) || value == "[]" || value == "{}";
 }
 
-Result<ChatContext> read_context(std::string system, const std::string& history,
-                                 NoteSource& source) {
+Result<ChatContext> read_context(std::string system, std::string history, NoteSource& source) {
   ChatContext context;
   if (!is_empty_field(system)) {
     const auto parts = read_text_parts(system, source);
@@ -52,6 +58,12 @@ Result<ChatContext> read_context(std::string system, const std::string& history,
     source.report.count(system_fields);
   }
   if (is_empty_field(history)) return context;
+  HIPPOCRYPT_TRY_VOID(make_message_list(history, false, source));
+  const bool has_pairs = history.starts_with("[['") || history.starts_with("[('");
+  if (has_pairs && !source.options().is_of_earlier_run) {
+    history = json_of_python(history);
+    source.report.count(further_lists);
+  }
   if (after_spaces(history).starts_with('[') && split_json(history)) {
     HIPPOCRYPT_TRY(context.history, read_history(history, source));
   } else {
@@ -106,6 +118,12 @@ bool is_rejected_answer(const FieldChoice& choice, const Record& record, NoteSou
   return false;
 }
 
+/// Returns whether the note keeps a last question that has no answer, and the turns before it.
+bool keeps_question(const Note& note, const ReadOptions& options) {
+  return options.is_verbatim ||
+         (note.has_blank_answer && options.uncoded == "none" && !options.is_of_earlier_run);
+}
+
 /// Makes the note of an input and its answer. What the model is asked never depends on the answer.
 void compose_pair(const FieldChoice& choice, ChatContext context, Record& record, Note& note,
                   const NoteSource& source) {
@@ -113,12 +131,15 @@ void compose_pair(const FieldChoice& choice, ChatContext context, Record& record
   const ReadOptions& options = source.options();
   const bool is_alpaca = choice[FieldRole::instruction].has_value();
   note.text = take(choice[FieldRole::output] ? FieldRole::output : FieldRole::completion);
-  if (is_blank(note.text) && !options.is_verbatim) context.history.clear();  // It is left out.
   std::string prompt = take(is_alpaca ? FieldRole::instruction : FieldRole::prompt);
   const std::string input = take(FieldRole::input);
+  const bool has_input = !is_blank(prompt) || !is_blank(input);
+  note.has_blank_answer = has_input && is_blank(note.text) &&
+                          (choice[FieldRole::output] || choice[FieldRole::completion]);
+  if (is_blank(note.text) && !keeps_question(note, options)) context.history.clear();
   // In other tasks a system text alone makes no conversation, which only chat models can learn.
   const bool has_system_message = options.pairs.has_second_rules && options.asked.reads_inputs &&
-                                  !context.system.empty() && !(is_blank(prompt) && is_blank(input));
+                                  !context.system.empty() && has_input;
   if (!context.history.empty() || has_system_message) {
     prompt = join_paragraphs(std::exchange(context.background, {}), prompt);
     note.turns =
@@ -139,11 +160,47 @@ void compose_pair(const FieldChoice& choice, ChatContext context, Record& record
 Status unwrap_answer(std::string& answer, NoteSource& source) {
   if (!after_spaces(answer).starts_with('{')) return {};
   const std::string list = '[' + answer + ']';
-  if (!begins_with_message(list)) return {};
+  if (!begins_with_message(list, source.options())) return {};
   HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(list, source));
   if (turns.size() == 1 && turns.front().role == Role::assistant)
     answer = std::move(turns.front().text);
   return {};
+}
+
+/// Makes the note of a record's turns. A blank last answer becomes Note::has_blank_answer.
+void compose_conversation(const FieldChoice& choice, ChatContext context, Record& record,
+                          Note& note, NoteSource& source) {
+  const ReadOptions& options = source.options();
+  std::vector<Turn>& turns = record.turns;
+  std::string answer = record.take(choice, FieldRole::completion);
+  if (!options.answer.empty() && !answer.empty()) {
+    mark_as_prompt(turns, source);
+    turns.push_back({Role::assistant, std::move(answer)});
+  } else if (answer == "[]" && !options.is_of_earlier_run) {
+    turns.push_back({Role::assistant, ""});
+  }
+  const bool has_question =
+      turns.size() > 1 && !is_blank(turns[turns.size() - 2].text) &&
+      (choice[FieldRole::prompt] || turns[turns.size() - 2].role == Role::user);
+  note.has_blank_answer = has_question && !options.is_of_earlier_run &&
+                          turns.back().role == Role::assistant && turns.back().is_learned &&
+                          is_blank(turns.back().text);
+  if (note.has_blank_answer) turns.pop_back();
+  if (!keeps_question(note, options)) {
+    if (note.has_blank_answer && choice[FieldRole::prompt]) return;
+    // Answers in the history alone do not make a record that has none worth learning.
+    if (!has_answer(turns)) context = {};
+  }
+  note.turns = with_context(std::move(context), std::move(turns));
+}
+
+/// Returns whether the user has named a column of texts that may be a conversation. A text with
+/// labels, or with offsets into it, stays as it is.
+bool may_be_conversation(const FieldChoice& choice, const NoteSource& source) {
+  const ReadOptions& options = source.options();
+  return has_cells(source.report.format) && !options.text.empty() && !options.is_of_earlier_run &&
+         !choice[FieldRole::label] && options.label.empty() && options.label_file.empty() &&
+         (options.asked.reads_inputs || !options.is_verbatim);
 }
 
 }  // namespace
@@ -155,28 +212,37 @@ Status read_nested_pair(const FieldChoice& choice, std::size_t first_nested, Rec
     if (answer && *answer >= first_nested && has_second_rules)
       HIPPOCRYPT_TRY_VOID(unwrap_answer(record.values[*answer], source));
   }
-  const auto prompt = choice[FieldRole::prompt], completion = choice[FieldRole::completion];
-  const auto has_messages = [&](std::optional<std::size_t> place) {
-    return place && *place >= first_nested && begins_with_message(record.values[*place]);
-  };
-  if (!prompt || (!has_messages(prompt) && !has_messages(completion))) return {};
-  for (const auto place : {prompt, completion}) {
+  const bool is_new = !source.options().is_of_earlier_run;
+  std::vector<std::pair<FieldRole, bool>> parts;  // says whether each one is a list of messages
+  for (const auto role : {FieldRole::prompt, FieldRole::instruction, FieldRole::input,
+                          FieldRole::completion, FieldRole::output}) {
+    const auto place = choice[role];
     if (!place) continue;
-    std::string& value = record.values[*place];
-    // A field of messages that stands for the prompt has been read already.
-    if (has_second_rules && place == prompt && value.empty() && !record.turns.empty()) {
-      mark_as_prompt(record.turns, source);
-      continue;
-    }
-    if (has_messages(place)) {
+    // JSON as an input is a structure for the model to read, such as a transcript.
+    const bool may_be_json = *place >= first_nested && role != FieldRole::instruction &&
+                             role != FieldRole::input && (is_new || role != FieldRole::output);
+    HIPPOCRYPT_TRY(const bool is_list,
+                   make_message_list(record.values[*place], may_be_json, source));
+    if (is_list && role == FieldRole::output) source.report.count(further_lists);
+    parts.emplace_back(role, is_list);
+  }
+  // A field of messages that stands for the prompt has been read already.
+  const bool is_read = !record.turns.empty();
+  if (!(is_read && is_new) && std::ranges::none_of(parts, [](auto part) { return part.second; }))
+    return {};
+  for (const auto& [role, is_list] : parts) {
+    const std::size_t place = choice[role].value_or(0);
+    std::string& value = record.values[place];
+    if (is_list) {
       HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(value, source));
-      if (place == prompt) mark_as_prompt(turns, source);
       std::ranges::move(turns, std::back_inserter(record.turns));
-      if (has_second_rules) value.clear();
-    } else if (*place < first_nested || value != "[]") {
+      if (has_second_rules || is_new) value.clear();
+    } else if (is_answer_role(role) || !is_read || !(has_second_rules || is_new)) {
+      if (place >= first_nested && value == "[]") continue;
       record.turns.push_back(
-          {place == prompt ? Role::user : Role::assistant, std::exchange(value, {})});
+          {is_answer_role(role) ? Role::assistant : Role::user, std::exchange(value, {})});
     }
+    if (!is_answer_role(role)) mark_as_prompt(record.turns, source);
   }
   return {};
 }
@@ -187,31 +253,33 @@ Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
   const auto take = [&](FieldRole role) { return record.take(choice, role); };
   HIPPOCRYPT_TRY(ChatContext context,
                  read_context(take(FieldRole::system), take(FieldRole::history), source));
-  const NoteFormat format = source.report.format;
-  if (source.options().pairs.has_second_rules &&
-      (format == NoteFormat::table || format == NoteFormat::workbook))
-    HIPPOCRYPT_TRY_VOID(read_nested_pair(choice, 0, record, source));
-  const bool is_alpaca = choice[FieldRole::instruction].has_value();
-  // A table has its messages as JSON in a cell, or a dialogue as plain text.
-  std::string dialogue = take(FieldRole::messages);
-  if (begins_with_message(dialogue)) {
-    HIPPOCRYPT_TRY(record.turns, read_messages(std::exchange(dialogue, {}), source));
+  const ReadOptions& options = source.options();
+  if (has_cells(source.report.format)) {
+    const std::size_t first_nested = options.pairs.has_second_rules ? 0 : record.values.size();
+    HIPPOCRYPT_TRY_VOID(read_nested_pair(choice, first_nested, record, source));
   }
-  if (choice[FieldRole::text]) {
-    note.text = take(FieldRole::text);
-  } else if (!is_blank(dialogue)) {
-    note.text = std::move(dialogue);
-  } else if (choice[FieldRole::messages] || (!is_alpaca && !record.turns.empty())) {
-    if (std::string answer = take(FieldRole::completion);
-        !source.options().answer.empty() && !answer.empty()) {
-      mark_as_prompt(record.turns, source);
-      record.turns.push_back({Role::assistant, std::move(answer)});
-    }
-    // Answers in the history alone do not make a record that has none worth learning.
-    if (has_answer(record.turns) || source.options().is_verbatim)
-      note.turns = with_context(std::move(context), std::move(record.turns));
+  // A table has its messages as a list in a cell, or a dialogue as plain text.
+  std::string text = take(choice[FieldRole::text] ? FieldRole::text : FieldRole::messages);
+  bool is_list = false;
+  if (!choice[FieldRole::text] || may_be_conversation(choice, source)) {
+    HIPPOCRYPT_TRY(is_list, make_message_list(text, true, source));
+    is_list |= text == "[]" && !options.is_of_earlier_run;
+  }
+  if (is_list) {
+    if (choice[FieldRole::text] || text == "[]") source.report.count(further_lists);
+    HIPPOCRYPT_TRY(record.turns, read_messages(text, source));
+  }
+  if (!is_list && (choice[FieldRole::text] || !is_blank(text))) {
+    note.text = std::move(text);
+  } else if (is_list || choice[FieldRole::messages] || !record.turns.empty()) {
+    compose_conversation(choice, std::move(context), record, note, source);
   } else {
     compose_pair(choice, std::move(context), record, note, source);
+  }
+  if (!options.is_of_earlier_run) {
+    clean_turns(note.turns, options, source.report);
+    if (options.asked.reads_inputs && !keeps_question(note, options))
+      source.report.count(closing_turns, drop_closing_turns(note.turns));
   }
   return source.clinical->annotate(note, take(FieldRole::label), record.marks);
 }

@@ -18,6 +18,11 @@ struct Record;
 Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
                           NoteSource& source);
 
+/// Returns whether the records are rows of cells, for which compose_chat calls read_nested_pair.
+inline bool has_cells(NoteFormat format) {
+  return format == NoteFormat::table || format == NoteFormat::workbook;
+}
+
 /// Makes one conversation of a prompt and its completion if either is a list of messages. Only the
 /// record's values from `first_nested` on may be JSON. Errors: malformed.
 Status read_nested_pair(const FieldChoice& choice, std::size_t first_nested, Record& record,

@@ -84,8 +84,7 @@ Error no_text(std::span<const std::string> found, const ReadOptions& given) {
   std::replace_if(names.begin(), names.end(), may_be_an_id, "(a name that may be an id)");
   if (!given.text.empty() && place_of_field(found, given.text)) {
     return Error{Errc::malformed,
-                 fmt::format("the field '{}' is one half of an input with its answer; name the "
-                             "input with --text, and the answer with {}",
+                 fmt::format("the input '{}' has no answer; name its field with {}",
                              shown(given.text), how_to_set("answer", "NAME"))};
   }
   if (!given.text.empty()) {
@@ -163,6 +162,16 @@ bool choose_other_pair(FieldChoice& choice, std::span<const std::string> names, 
   choice.set(FieldRole::output, answer);
   choice.set(FieldRole::completion, {});
   return true;
+}
+
+/// Returns the half of a pair that is a text by itself, because the user names it or it has labels.
+std::optional<std::size_t> lone_input(const FieldChoice& choice, std::span<const std::string> names,
+                                      const ReadOptions& options) {
+  if (options.asked.reads_inputs) return {};
+  if (!options.text.empty()) return place_of_field(names, options.text);
+  const bool has_labels =
+      choice[FieldRole::label] || !options.label.empty() || !options.label_file.empty();
+  return has_labels ? choice[FieldRole::input] : std::nullopt;
 }
 
 /// Leaves only the roles of one form of text.
@@ -331,9 +340,11 @@ Status FieldFinder::choose_text(FieldChoice& choice, std::span<const std::string
   const bool is_half = candidates.size() == 1 && candidates.front().form == FieldRole::completion &&
                        !(choice[FieldRole::prompt] && choice[FieldRole::completion]);
   const bool allows_pair = names_.text.empty() || place_of_field(names, names_.text);
-  if ((candidates.empty() || is_half) && allows_pair &&
-      choose_other_pair(choice, names, !names_.is_verbatim))
-    return {};
+  if (candidates.empty() || is_half) {
+    if (allows_pair && choose_other_pair(choice, names, !names_.is_verbatim)) return {};
+    if (const auto text = lone_input(choice, names, names_))
+      candidates = {{FieldRole::text, *text}};
+  }
   if (candidates.empty()) return no_text(names, names_);
   if (candidates.size() > 1) {
     const std::string first = shown(names[candidates[0].place]);

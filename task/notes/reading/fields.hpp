@@ -37,6 +37,10 @@ enum class FieldRole : std::uint8_t {
 };
 inline constexpr std::size_t field_role_count = 16;
 
+inline bool is_answer_role(FieldRole role) {
+  return role == FieldRole::completion || role == FieldRole::output;
+}
+
 /// A role, other than the text, whose field the user may name and the summary states.
 struct NamedRole {
   FieldRole role;

@@ -22,10 +22,6 @@ bool is_context_role(FieldRole role) {
   return role == FieldRole::system || role == FieldRole::history;
 }
 
-bool is_answer_role(FieldRole role) {
-  return role == FieldRole::completion || role == FieldRole::output;
-}
-
 /// Returns whether a field with this name is usually an input by itself.
 bool is_whole_input_name(std::string_view name) {
   const FieldRole role = usual_role(name);

@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/json_depth.hpp"
 #include "task/notes/reading/json_string.hpp"
 
 namespace hippocrypt::notes {
@@ -107,10 +109,28 @@ std::string_view to_string(JsonType type) {
   return words[static_cast<std::size_t>(type)];
 }
 
+std::string as_strict_json(std::string_view json) {
+  constexpr std::pair<std::string_view, std::string_view> spellings[] = {
+      {"NaN", "null"}, {"Infinity", "\"Infinity\""}, {"-Infinity", "\"-Infinity\""}};
+  std::string strict;
+  for (JsonDepth depth; !json.empty();) {
+    const auto* const found = std::ranges::find_if(
+        spellings, [json](const auto& spelling) { return json.starts_with(spelling.first); });
+    const bool is_replaced = found != std::end(spellings) && !depth.is_in_string();
+    depth.add(json.front());
+    strict.append(is_replaced ? found->second : json.substr(0, 1));
+    json.remove_prefix(is_replaced ? found->first.size() : 1);
+  }
+  return strict;
+}
+
 Result<std::vector<JsonField>> split_json(std::string_view json, const WantsJsonField& wants) {
   FieldSax sax{wants};
-  if (!nlohmann::json::sax_parse(json.begin(), json.end(), &sax)) return std::move(sax.failure);
-  return std::move(sax.fields);
+  if (nlohmann::json::sax_parse(json.begin(), json.end(), &sax)) return std::move(sax.fields);
+  if (!json.contains("NaN") && !json.contains("Infinity")) return std::move(sax.failure);
+  FieldSax again{wants};
+  if (!nlohmann::json::sax_parse(as_strict_json(json), &again)) return std::move(again.failure);
+  return std::move(again.fields);
 }
 
 }  // namespace hippocrypt::notes

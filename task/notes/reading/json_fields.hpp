@@ -25,6 +25,9 @@ struct JsonField {
   bool is_nested() const { return type == JsonType::array || type == JsonType::object; }
 };
 
+/// Replaces the NaN that Python writes by null, and its Infinity by a string. split_json does too.
+std::string as_strict_json(std::string_view json);
+
 using WantsJsonField = std::function<bool(const std::string& name)>;
 
 /// Returns the members of an array, or those of an object that `wants` asks for; all without it.

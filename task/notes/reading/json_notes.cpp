@@ -7,6 +7,7 @@
 
 #include "base/json_depth.hpp"
 #include "base/text.hpp"
+#include "task/notes/reading/chat_messages.hpp"
 #include "task/notes/reading/json_fields.hpp"
 #include "task/notes/reading/json_record.hpp"
 #include "task/notes/reading/readers.hpp"
@@ -14,6 +15,43 @@
 
 namespace hippocrypt::notes {
 namespace {
+
+constexpr std::string_view pandas_remedy =
+    "with pandas, write the table with to_json(orient=\"records\", lines=True)";
+
+/// Returns whether the value of an object's first field is an object or a list.
+bool begins_with_structure(std::string_view json) {
+  cut_at(json, ':');
+  return after_spaces(json).starts_with('{') || after_spaces(json).starts_with('[');
+}
+
+/// Returns pandas' name for the layout of an object that is a whole table, and nothing for a note.
+std::string_view table_layout_of(std::string_view json, const NoteSource& source) {
+  if (!begins_with_structure(json)) return {};
+  const auto fields = split_json(json);
+  if (!fields || fields->empty() || !std::ranges::all_of(*fields, &JsonField::is_nested)) return {};
+  if (fields->back().name == "data" && fields->front().name == "columns") return "'split'";
+  if (fields->back().name == "data" && fields->front().name == "schema") return "'table'";
+  const auto keys_of = [](const JsonField& field) {
+    std::vector<std::string> keys;
+    if (const auto inner = split_json(field.value))
+      std::ranges::transform(*inner, std::back_inserter(keys), &JsonField::name);
+    return keys;
+  };
+  const std::vector<std::string> keys = keys_of(fields->front());
+  const auto is_alike = [&](const JsonField& field) {
+    return keys_of(field) == keys && !begins_with_message(field.value, source.options());
+  };
+  if (keys.empty() || !std::ranges::all_of(*fields, is_alike)) return {};
+  if (fields->front().type == JsonType::object)
+    return fields->size() > 1 || keys.front() == "0" ? "'columns' or 'index'" : "";
+  // Tokens and their tags are lists of one length too.
+  const auto is_answer = [&](const JsonField& field) {
+    return is_answer_role(source.catalogue.finder().role_of(field.name)) ||
+           is_pair_name(field.name);
+  };
+  return keys.size() > 1 && std::ranges::any_of(*fields, is_answer) ? "'list'" : "";
+}
 
 /// Returns whether a text whose first character is '{' or '[' has one object a line.
 bool has_json_lines(std::string_view start) {
@@ -31,7 +69,7 @@ bool has_json_lines(std::string_view start) {
 /// The objects of a JSON list, or of a file where each takes several lines, one after another.
 class JsonObjects {
  public:
-  explicit JsonObjects(TextFile& file) : file_{file}, repairer_{file.encoding()} {}
+  explicit JsonObjects(TextFile& file) : file_{file} {}
 
   /// Finds the next object; false if there is none. Only brackets and quotes are looked at; what is
   /// between them is for a parser. Errors: malformed (something else than objects in a list, an
@@ -39,10 +77,9 @@ class JsonObjects {
   /// unsupported.
   Result<bool> next();
   /// Returns the object, which is valid until next().
-  std::string_view line() const { return object_; }
+  std::string_view line() const { return raw_; }
   /// Returns the line where it begins, from 1, or the last line once there is no object left.
   std::size_t number() const { return line_; }
-  const Repairs& repairs() const { return repairer_.repairs(); }
 
  private:
   Result<bool> next_character(char& c);
@@ -50,10 +87,8 @@ class JsonObjects {
   Status read_object();
 
   TextFile& file_;
-  Utf8Repairer repairer_;
   std::string piece_, raw_;
   std::size_t at_ = 0;  // in the piece
-  std::string_view object_;
   std::size_t line_ = 0, lines_ = 1;
   bool is_in_list_ = false, is_after_list_ = false;
 };
@@ -87,7 +122,9 @@ Result<bool> JsonObjects::find_start() {
       is_in_list_ = false;
       is_after_list_ = true;
     } else {
-      return Error{Errc::malformed, "not a JSON object; a list of notes has only objects"};
+      return Error{
+          Errc::malformed,
+          fmt::format("not a JSON object; a list of notes has only objects, so {}", pandas_remedy)};
     }
   }
 }
@@ -116,7 +153,6 @@ Result<bool> JsonObjects::next() {
   HIPPOCRYPT_TRY(const bool is_object, find_start());
   if (!is_object) return false;
   HIPPOCRYPT_TRY_VOID(read_object());
-  HIPPOCRYPT_TRY(object_, repairer_.repair(raw_));
   return true;
 }
 
@@ -146,20 +182,35 @@ bool holds_many_notes(TextFile& file, std::string_view text) {
   const std::string_view start = after_spaces(text);
   const bool is_json =
       (start.starts_with('{') || start.starts_with('[')) &&
-      (nlohmann::json::accept(start) || nlohmann::json::accept(start.substr(0, start.find('\n'))));
+      (nlohmann::json::accept(start) || split_json(start.substr(0, start.find('\n'))));
   return is_json || is_note_table(file);
 }
 
 Status read_json_notes(TextFile& file, NoteSource& source) {
   FieldRecords records{source};
+  const bool may_be_table =
+      after_spaces(file.start()).starts_with('{') && !source.options().is_of_earlier_run;
+  std::size_t objects = 0;
+  std::string_view layout;  // of the first object, unless another one follows
   const auto take = [&](std::string_view line, std::size_t number) {
-    if (line.find_first_not_of(" \t") != line.npos) return records.add_object(line, number);
-    ++source.report.blank_lines;
-    return Status{};
+    if (line.find_first_not_of(" \t") == line.npos) {
+      ++source.report.blank_lines;
+      return Status{};
+    }
+    layout = objects++ == 0 && may_be_table ? table_layout_of(line, source) : "";
+    return records.add_object(line, number);
   };
   const auto flush = [&records] { return records.flush(); };
-  return has_json_lines(file.start()) ? source.read_lines(LineReader{file}, take, flush)
-                                      : source.read_lines(JsonObjects{file}, take, flush);
+  Status read = has_json_lines(file.start()) ? source.read_lines(LineReader{file}, take, flush)
+                                             : source.read_lines(JsonObjects{file}, take, flush);
+  if (!layout.empty()) {
+    return source.at(
+        0, {Errc::unsupported,
+            fmt::format("this is a whole table in one JSON object, with the orient {}; {}", layout,
+                        pandas_remedy)});
+  }
+  if (read || objects > 0 || read.error().code != Errc::limit_exceeded) return read;
+  return read.error().with_detail(fmt::format("{}; {}", read.error().detail, pandas_remedy));
 }
 
 }  // namespace hippocrypt::notes

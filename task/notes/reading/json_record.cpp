@@ -25,6 +25,9 @@ constexpr Finding nested_patients{.key = "nested_patient",
 constexpr Finding structured_inputs{.key = "structured_input",
                                     .words = "notes whose input is JSON, which the prompt keeps",
                                     .changes_reading = true};
+constexpr Finding numbers_as_text{.key = "numbers_as_text",
+                                  .words = "numbers and booleans that are read as text",
+                                  .differs_in_earlier_run = true};
 
 bool is_metadata_field(std::string_view name) {
   return name == "meta" || name == "metadata" || name == "data" || name == "_";
@@ -191,9 +194,9 @@ class RecordBuilder {
   NoteSource* source_;
   Record record_;
   std::uint32_t roles_ = 0;            // a bit for each role of the text's parts that are kept
-  std::vector<JsonField> structures_;  // parts of a text that are lists or objects
+  std::vector<JsonField> structures_;  // parts of a text that are no strings
   std::size_t watched_ = 0;
-  bool has_number_as_patient_ = false;
+  bool has_number_as_patient_ = false, has_null_answer_ = false;
   std::string null_text_;  // the name of a field for the text that is there, but null
   std::string problem_;    // why a field for the text could not be used
 };
@@ -209,7 +212,12 @@ void RecordBuilder::add_messages(JsonField field) {
   const bool is_named = simplified(field.name) == simplified(source_->options().text) ||
                         source_->catalogue.finder().is_trained_column(field.name);
   if (is_named && field.type == JsonType::string) return keep(std::move(field));
-  if (field.type != JsonType::array) return note_wrong_type(field, FieldRole::messages);
+  // A table that was read from CSV has its lists as strings.
+  const Result<bool> is_list = field.type == JsonType::string
+                                   ? make_message_list(field.value, true, *source_)
+                                   : Result<bool>{field.type == JsonType::array};
+  if (!is_list) return note_problem(is_list.error().detail);
+  if (!*is_list) return note_wrong_type(field, FieldRole::messages);
   auto turns = read_messages(field.value, *source_);
   if (!turns) return note_problem(turns.error().detail);
   record_.turns = std::move(*turns);
@@ -219,13 +227,15 @@ void RecordBuilder::add_messages(JsonField field) {
 
 void RecordBuilder::add_part(JsonField field, FieldRole role) {
   if (field.type == JsonType::null) {
+    has_null_answer_ |= is_answer_role(role);
     if (null_text_.empty()) null_text_ = std::move(field.name);
   } else if (role == FieldRole::messages) {
     add_messages(std::move(field));
   } else if (field.type == JsonType::string) {
     roles_ |= 1U << static_cast<unsigned>(role);
     keep(std::move(field));
-  } else if (!field.is_nested() || role == FieldRole::text) {
+  } else if (role == FieldRole::text ||
+             (!field.is_nested() && source_->options().is_of_earlier_run)) {
     note_wrong_type(field, role);
   } else if (role != FieldRole::input || (field.value != "[]" && field.value != "{}")) {
     structures_.push_back(std::move(field));
@@ -280,17 +290,19 @@ Status RecordBuilder::add(JsonField field) {
 
 Status RecordBuilder::take(std::size_t line) {
   FieldCatalogue& catalogue = source_->catalogue;
-  // Where strings make a whole note, lists and objects beside them are other fields.
+  // Where strings make a whole note, values of other types beside them are other fields.
   const bool is_alpaca = has(FieldRole::instruction) && has(FieldRole::output);
   const bool is_whole = is_alpaca || has(FieldRole::text) || has(FieldRole::messages) ||
                         (has(FieldRole::prompt) && has(FieldRole::completion));
   const std::size_t first_structure = record_.names.size();
   for (JsonField& field : structures_) {
     const bool is_input = catalogue.role_of(field.name) == FieldRole::input;
-    if (is_input && is_alpaca) source_->report.count(structured_inputs);
+    if (is_input && is_alpaca && field.is_nested()) source_->report.count(structured_inputs);
     const bool is_answer = simplified(field.name) == simplified(source_->options().answer);
-    if (is_input || is_answer || !is_whole || catalogue.finder().is_trained_column(field.name))
-      keep(std::move(field));
+    if (is_whole && !is_input && !is_answer && !catalogue.finder().is_trained_column(field.name))
+      continue;
+    if (!field.is_nested()) source_->report.count(numbers_as_text);
+    keep(std::move(field));
   }
   const auto is_label = [&](const std::string& name) {
     return catalogue.role_of(name) == FieldRole::label;
@@ -300,10 +312,18 @@ Status RecordBuilder::take(std::size_t line) {
       roles_ == 0 && structures_.empty() && !catalogue.used().text.empty() &&
       (!record_.marks.mentions.empty() || std::ranges::any_of(record_.names, is_label));
   auto choice = catalogue.choose(record_.names);
+  if (choice && (*choice)[FieldRole::text] && !has(FieldRole::text) && has_null_answer_)
+    choice = Error{Errc::malformed, "the input has no answer; fill in its field, or remove that"};
   if (!choice && !problem_.empty()) return Error{Errc::malformed, problem_};
   if (!choice && !null_text_.empty() && source_->options().is_verbatim) {
     keep({.name = null_text_});
     choice = catalogue.choose(record_.names);
+  }
+  if (has_number_as_patient_) source_->unify_ids();
+  if (!choice) {
+    HIPPOCRYPT_TRY(const bool is_taken,
+                   source_->take_without_answer(record_, line, choice.error()));
+    if (is_taken) return {};
   }
   if (!choice && (!null_text_.empty() || has_only_labels)) {
     ++source_->report.without_text;
@@ -314,8 +334,8 @@ Status RecordBuilder::take(std::size_t line) {
     if (catalogue.role_of(record_.names[i]) == FieldRole::messages && !choice->uses(i))
       record_.turns.clear();
   }
-  HIPPOCRYPT_TRY_VOID(read_nested_pair(*choice, first_structure, record_, *source_));
-  if (has_number_as_patient_) source_->unify_ids();
+  if (!has_cells(source_->report.format))
+    HIPPOCRYPT_TRY_VOID(read_nested_pair(*choice, first_structure, record_, *source_));
   return source_->take(*choice, record_, line);
 }
 

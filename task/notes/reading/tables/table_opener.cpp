@@ -30,6 +30,8 @@ Result<TableQuotes> table_quotes_of(const ReadOptions& options) {
 
 Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take, bool tries_none) {
   given.line_end = line_end_of(file.start());
+  Status too_wide;
+  bool has_header = false;
   for (const char separator : {'\0', ',', ';', '\t', '|'}) {
     if (separator == '\0' ? !tries_none : file.start().find(separator) == std::string::npos)
       continue;
@@ -38,13 +40,18 @@ Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take,
     std::vector<LeadingRow> leading;
     for (TextRows rows{file, given}; leading.size() < most_leading_rows;) {
       const Result<bool> is_row = rows.next();
+      if (!is_row && rows.cells().size() > given.most_columns) {
+        too_wide = is_row.error().with_detail(
+            fmt::format("{}:{}: {}, so export only the columns that are needed",
+                        file.name().string(), rows.line(), is_row.error().detail));
+      }
       if (!is_row || !*is_row) break;  // An error comes again when the rows are read.
       if (!rows.is_blank())
         leading.push_back({rows.line(), rows.cells(), std::string{rows.written()}});
     }
-    take(given, leading);
+    has_header |= take(given, leading);
   }
-  return {};
+  return has_header ? Status{} : too_wide;
 }
 
 Result<OpenedTable> open_text_table(TextFile& file,
@@ -60,16 +67,17 @@ Result<OpenedTable> open_text_table(TextFile& file,
                              std::pair{best.is_recognized, best.header.cells.size()};
       if (is_better && (is_recognized || &row == &rows.front()))
         best = {dialect, std::move(row), is_recognized, text};
-      if (is_recognized) return;
+      if (is_recognized) return true;
     }
+    return false;
   };
   HIPPOCRYPT_TRY_VOID(try_separators(file, given, compare));
   best.dialect.columns = best.header.cells.size();
   return best;
 }
 
-Result<Repairs> for_each_table_row(TextFile& file, const OpenedTable& table, std::string_view name,
-                                   const std::function<Status(TextRows& row)>& take) {
+Status for_each_table_row(TextFile& file, const OpenedTable& table, std::string_view name,
+                          const std::function<Status(TextRows& row)>& take) {
   HIPPOCRYPT_TRY_VOID(file.rewind());
   TextRows rows{file, table.dialect};
   const auto with_line = [&](const Error& error) {
@@ -78,7 +86,7 @@ Result<Repairs> for_each_table_row(TextFile& file, const OpenedTable& table, std
   while (true) {
     const Result<bool> is_row = rows.next();
     if (!is_row) return with_line(is_row.error());
-    if (!*is_row) return rows.lines().repairs();
+    if (!*is_row) return {};
     if (rows.line() <= table.header.line || rows.is_blank()) continue;
     if (const Status taken = take(rows); !taken) return with_line(taken.error());
   }

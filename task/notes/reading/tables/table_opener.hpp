@@ -25,8 +25,9 @@ struct LeadingRow {
 };
 
 /// Splits the first rows that are not blank with each separator in turn, and before that with none.
-/// The rest of the dialect comes from `given`. A row that cannot be read ends them. Errors: io.
-using TakeSplit = std::function<void(const TableDialect& dialect, std::span<LeadingRow> rows)>;
+/// The rest of the dialect comes from `given`. A row that cannot be read ends them. `take` returns
+/// whether it has found the header. Errors: io, limit_exceeded (none has, and a row is too wide).
+using TakeSplit = std::function<bool(const TableDialect& dialect, std::span<LeadingRow> rows)>;
 Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take,
                       bool tries_none = true);
 
@@ -38,14 +39,14 @@ struct OpenedTable {
 };
 
 /// Takes the first row that `is_header` accepts, with the separator that gives it the most cells.
-/// Errors: io.
+/// Errors: those of try_separators.
 Result<OpenedTable> open_text_table(TextFile& file,
                                     const std::function<bool(const LeadingRow&)>& is_header,
                                     const TableDialect& given = {});
 
 /// Gives `take` the rows below the header that are not blank. Errors begin with `name` and the
 /// line: those of TextRows::next and of `take`.
-Result<Repairs> for_each_table_row(TextFile& file, const OpenedTable& table, std::string_view name,
-                                   const std::function<Status(TextRows& row)>& take);
+Status for_each_table_row(TextFile& file, const OpenedTable& table, std::string_view name,
+                          const std::function<Status(TextRows& row)>& take);
 
 }  // namespace hippocrypt::notes
