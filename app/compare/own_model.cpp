@@ -17,6 +17,7 @@
 #include "model/files/hub_cache.hpp"
 #include "task/config/head_traits.hpp"
 #include "task/notes/bootstrap.hpp"
+#include "task/notes/reading/pair_notices.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::app::compare {
@@ -100,6 +101,12 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   return settings;
 }
 
+/// Tells a new run what a study of an earlier release took for granted.
+void state_earlier_choices(const notes::NoteFileReport& report, notes::ReadOptions& options) {
+  if (report.encoding != "UTF-8") options.encoding = report.encoding;
+  if (report.count_of(notes::unsettled_answers.key) > 0) options.uncoded = "unknown";
+}
+
 /// A study that learned from a list of terms may have no annotations to compare models on.
 bool has_heldout_answers(const task::TaskConfig& asked, const notes::NoteFile& file) {
   const auto is_scored = [&asked](const notes::Note& note) {
@@ -125,9 +132,7 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
   notes::ReadOptions reading = own.note_fields;
   reading.needs_patients = study.privacy.unit == privacy::PrivacyUnit::patient;
   HIPPOCRYPT_TRY(const notes::NoteFile notes, notes::read_notes(own.notes, reading));
-  // The new run must be told what a study of an earlier release took for granted.
-  if (reading.is_of_earlier_run && notes.report.encoding != "UTF-8")
-    own.note_fields.encoding = notes.report.encoding;
+  if (reading.is_of_earlier_run) state_earlier_choices(notes.report, own.note_fields);
   HIPPOCRYPT_TRY(toml::table settings,
                  internal_settings(study_run, study, own, notes.report.train_patients));
   const auto write = [&](const char* role) -> Result<std::filesystem::path> {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "task/notes/reading/pair_notices.hpp"
 #include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::federation {
@@ -64,6 +65,10 @@ Status check_little_is_lost(const notes::NoteFileReport& report, const std::stri
     // Those losses are counted before `where` chooses, so they may all be unwanted notes.
     all -= report.count_of("unchosen_notes") + report.without_patient;
   }
+  losses.push_back({report.count_of(notes::unsettled_answers.key), "have a blank answer",
+                    "say that it means none with --uncoded none, or that it is not known with "
+                    "--uncoded unknown (in a configuration, `uncoded` is a key of `notes`)"});
+  all += losses.back().notes;
   losses.push_back({report.count_of(notes::garbled_notes.key),
                     "have lost many characters to replacement characters or question marks",
                     "export them from their source again, as UTF-8"});
