@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include "base/progress_listener.hpp"
+#include "task/answers/answer_kind.hpp"
 #include "task/example.hpp"
 #include "task/notes/mention.hpp"
 #include "task/notes/structure.hpp"
@@ -41,6 +42,9 @@ struct Request {
   DecodingChanges decoding = {};  ///< A pipeline applies them to task.decoding.
   std::uint64_t seed = 1;
   std::string schema_file = {}, json_schema = {};  ///< A pipeline reads the one into the other.
+  /// Is the kind of all scored references. Without it each reference decides for itself, so that
+  /// in a private evaluation no patient can change the counts of another.
+  std::optional<AnswerKind> answer_kind = {};
 };
 
 /// Points into a note, which must outlive it.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <atomic>
+#include <set>
 
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
@@ -111,9 +112,11 @@ Result<federation::FederationConfig> home_config(const federation::FederationCon
   return config;
 }
 
-/// Returns the task's measure, or else the loss that the run has recorded.
+/// Returns the task's measure, or else the loss that the run has recorded. Adds the name of a
+/// task's measure to `names`, as hospitals may differ in the kind of their answers.
 Result<double> own_note_score(federation::RunNotes& notes, std::size_t hospital,
-                              const std::filesystem::path& adapter, const std::atomic<bool>& stop) {
+                              const std::filesystem::path& adapter, std::set<std::string>& names,
+                              const std::atomic<bool>& stop) {
   if (adapter.empty()) return events::unknown;
   const federation::FederationConfig& config = notes.config();
   if (task_measure_name(config.task) == nullptr) {
@@ -126,7 +129,9 @@ Result<double> own_note_score(federation::RunNotes& notes, std::size_t hospital,
   ProgressListener silent;
   const auto score = measure_adapter(config, adapter, heldout, silent, stop);
   if (stop) return alone_stopped();
-  return score ? score->value : events::unknown;  // A hospital may have no note with an answer.
+  if (!score) return events::unknown;  // A hospital may have no note with an answer.
+  names.insert(score->name);
+  return score->value;
 }
 
 /// Returns a row for each hospital and one for their mean, after the header.
@@ -189,14 +194,16 @@ Result<AloneComparison> compare_with_alone(const federation::FederationConfig& c
   const char* measure = task_measure_name(config.task);
   comparison.measure = measure != nullptr ? measure : Verdict::loss_measure;
   federation::RunNotes notes{config, {.read = read}};
+  std::set<std::string> names;
   for (std::size_t i = 0; i < adapters.size(); ++i) {
     OwnNoteScores& own = comparison.own_notes.emplace_back(OwnNoteScores{config.hospitals[i].name});
-    HIPPOCRYPT_TRY(own.federated, own_note_score(notes, i, run_folder / "adapter", stop));
-    HIPPOCRYPT_TRY(own.alone, own_note_score(notes, i, adapters[i], stop));
+    HIPPOCRYPT_TRY(own.federated, own_note_score(notes, i, run_folder / "adapter", names, stop));
+    HIPPOCRYPT_TRY(own.alone, own_note_score(notes, i, adapters[i], names, stop));
     own.without_noise = own.alone;
     if (at_home[i] == adapters[i]) continue;
-    HIPPOCRYPT_TRY(own.without_noise, own_note_score(notes, i, at_home[i], stop));
+    HIPPOCRYPT_TRY(own.without_noise, own_note_score(notes, i, at_home[i], names, stop));
   }
+  if (names.size() == 1) comparison.measure = *names.begin();
   HIPPOCRYPT_TRY_VOID(write_file_atomically(run_folder / "alone.json",
                                             as_bytes(alone_json(comparison).dump(2) + "\n")));
   return comparison;

@@ -6,11 +6,13 @@
 
 #include "app/common/shipped_files.hpp"
 #include "app/inference/scoring/evaluation.hpp"
+#include "app/inference/scoring/scored_notes.hpp"
 #include "app/settings/section_reader.hpp"
 #include "app/settings/suggest.hpp"
 #include "base/file.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
+#include "task/answers/answer_score.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -149,6 +151,12 @@ Result<std::vector<ArmSection>> read_sections(const Document& document) {
   return sections;
 }
 
+Result<task::AnswerKind> kind_of_heldout_answers(const federation::FederationConfig& base) {
+  HIPPOCRYPT_TRY(const auto scored, read_scored_notes(note_sources(base), ScoredPart::heldout));
+  HIPPOCRYPT_TRY(auto documents, task_of(base.task).known_documents(scored.notes, base.task));
+  return task::answer_kind_of({{base.task}, std::move(documents)});
+}
+
 }  // namespace
 
 const char* to_string(Hospitals hospitals) {
@@ -172,20 +180,33 @@ Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys
   return measures;
 }
 
-Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison) {
-  const bool has_rouge = count_layout(task).kind == task::CountKind::rouge;
+Status fit_measures_to_task(const federation::FederationConfig& base, Comparison& comparison) {
+  const task::TaskConfig& task = base.task;
+  const std::vector<std::string> of_answers{"exact", "rouge", "content"};
+  const bool has_answers = type_of(task).has_free_answers;
+  const bool adds_own =
+      comparison.has_default_measures && task_measure_name(task) != nullptr && task.terms->empty();
   std::vector<std::string> keys;
-  if (comparison.has_default_measures && task_measure_name(task) != nullptr && task.terms->empty())
-    keys =
-        has_rouge ? std::vector<std::string>{"rouge", "content"} : std::vector<std::string>{"f1"};
   for (const Measure& measure : comparison.measures) {
-    const std::string key = measure.key;
-    if (!has_rouge && (key == "rouge" || key == "content"))
+    const std::string& key = keys.emplace_back(measure.key);
+    if (!has_answers && std::ranges::contains(of_answers, key))
       return Error{Errc::invalid_config,
                    "the measure " + key + " needs the task generation; use f1 or loss"};
-    keys.push_back(has_rouge && key == "f1" ? "rouge" : key);
+  }
+  if (adds_own) keys.emplace_back("f1");
+  if (adds_own && has_answers) keys.append_range(of_answers);
+  bool has_values = false;
+  if (has_answers && std::ranges::contains(keys, "f1")) {
+    HIPPOCRYPT_TRY(const task::AnswerKind kind, kind_of_heldout_answers(base));
+    has_values = kind == task::AnswerKind::values;
+    if (!has_values) std::ranges::replace(keys, "f1", "rouge");
   }
   HIPPOCRYPT_TRY(comparison.measures, measures_named(keys));
+  for (Measure& measure : comparison.measures) {
+    const std::string_view key = measure.key;
+    if (has_values && key == "f1") measure.title = "F1 of items in %";
+    if (has_values && adds_own && (key == "rouge" || key == "content")) measure.is_shown = false;
+  }
   return {};
 }
 

@@ -25,6 +25,7 @@ struct Measure {
   const char* title;  ///< for people, who see values times `scale` with so many `digits`
   double scale;
   int digits;
+  bool is_shown = true;  ///< false: only the files for programs have it
 
   /// Whether it is taken of the adapter, and not of the run.
   bool is_quality() const { return kind <= MeasureKind::accuracy; }
@@ -32,9 +33,10 @@ struct Measure {
   bool is_random() const { return is_quality() || kind == MeasureKind::seconds; }
 };
 
-inline constexpr std::array<Measure, 8> all_measures{{
+inline constexpr std::array<Measure, 9> all_measures{{
     {MeasureKind::loss, "loss", "held-out loss", 1, 4},
     {MeasureKind::f1, "f1", "the task's F1 in %", 100, 1},
+    {MeasureKind::f1, "exact", "exact matches in %", 100, 1},
     {MeasureKind::f1, "rouge", "ROUGE-L in %", 100, 1},
     {MeasureKind::f1, "content", "content score in %", 100, 1},
     {MeasureKind::accuracy, "accuracy", "accuracy in %", 100, 1},
@@ -84,10 +86,10 @@ Result<std::vector<ArmSection>> parse_arms(const std::vector<std::string>& table
 /// Errors: invalid_config (an unknown key, or none).
 Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys);
 
-/// By default adds the task's own measure. For the task generation, that is ROUGE with its content
-/// score. Errors:
-/// invalid_config (one of them is asked of another task).
-Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison);
+/// By default adds the task's own measure. Written answers get their exact matches, and by the kind
+/// of the held-out references either ROUGE with its content score or the F1 of items. Errors:
+/// invalid_config (one of them is asked of another task); those of reading the notes.
+Status fit_measures_to_task(const federation::FederationConfig& base, Comparison& comparison);
 
 struct Arm {
   std::string name;

@@ -157,6 +157,7 @@ std::string findings_legend(const Findings& findings) {
 std::string findings_text(const Findings& findings) {
   std::string text = findings.comparison.title + "\n\n";
   for (const MeasureValues& taken : findings.results.measures) {
+    if (!taken.measure.is_shown) continue;
     const auto rows = findings_table(findings.arms, taken);
     std::vector<TextTable::Column> columns;
     for (const std::string& heading : rows.front()) {

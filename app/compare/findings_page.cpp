@@ -18,7 +18,8 @@ namespace hippocrypt::app::compare {
 namespace {
 
 std::string axis_label(const Findings& findings, const Measure& measure) {
-  const char* name = task_measure_name(findings.arms.base.task);
+  const task::TaskConfig& task = findings.arms.base.task;
+  const char* name = type_of(task).has_free_answers ? nullptr : task_measure_name(task);
   return measure.key == std::string_view{"f1"} && name != nullptr ? fmt::format("{} in %", name)
                                                                   : measure.title;
 }
@@ -137,7 +138,9 @@ std::string findings_page(const Findings& findings) {
   for (const std::string& warning : findings.results.warnings) {
     body += "<p class=\"warn\">Warning: " + markup_text(warning) + "</p>\n";
   }
-  for (const auto& taken : findings.results.measures) body += measure_section(findings, taken);
+  for (const auto& taken : findings.results.measures) {
+    if (taken.measure.is_shown) body += measure_section(findings, taken);
+  }
   body += html_section("Learning curves", line_chart(curves_chart(findings))) +
           varying_section(findings.arms);
   std::string details;

@@ -90,13 +90,11 @@ class MemorisationTest {
 
  private:
   Status score_start() {
-    const char* measure = task_measure_name(config_.task);
-    if (measure == nullptr) return {};
+    if (task_measure_name(config_.task) == nullptr) return {};
     HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> start,
                    ModelSession::of_run(config_, config_.adapter.start.string(), stop_));
     federation::RunNotes notes{config_};
     HIPPOCRYPT_TRY(sample_, sample_heldout_notes(notes, config_.all_hospitals(), *start));
-    if (!sample_.notes.empty()) found_.measure = measure;
     HIPPOCRYPT_TRY(found_.score_before, score_of(start));
     return {};
   }
@@ -106,6 +104,7 @@ class MemorisationTest {
     ProgressListener quiet;
     HIPPOCRYPT_TRY(const auto measure,
                    task_measure(session, config_.task, sample_.notes, quiet, stop_));
+    found_.measure = measure.name;
     return std::optional{measure.value};
   }
 

@@ -207,7 +207,13 @@ Result<Yardstick::Scores> Yardstick::task_scores(const std::shared_ptr<ModelSess
   ProgressListener quiet;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));
   if (!measure.content) return Scores{{"f1", measure.value}};
-  return Scores{{"rouge", measure.value}, {"content", measure.content->score.value}};
+  const task::AnswerContent& content = *measure.content;
+  const double exact =
+      static_cast<double>(content.exact_matches) / static_cast<double>(measure.cases);
+  return Scores{{"f1", measure.value},
+                {"exact", exact},
+                {"rouge", content.rouge},
+                {"content", content.score.value}};
 }
 
 Result<double> Yardstick::accuracy(ModelSession& session, const std::atomic<bool>& stop) const {

@@ -200,10 +200,26 @@ void add_content_scores(const task::JudgedScores& scores, Verdict& figures) {
     figures.content["before"] = scores.start->content->score.value;
 }
 
+std::size_t unknown_answers_of(const FinishedRun& run) {
+  std::size_t of_own_files = 0, of_pools = 0;
+  for (const std::size_t hospital : run.hospitals) {
+    const auto own = run.resources.notes->of(hospital);
+    const std::size_t count = own ? task::count_unknown_answers((*own)->file.report) : 0;
+    // Hospitals that were dealt their notes all have the same report.
+    if (run.config.hospitals[hospital].deal.pool.empty()) {
+      of_own_files += count;
+    } else {
+      of_pools = count;
+    }
+  }
+  return of_own_files + of_pools;
+}
+
 Result<task::JudgedScores> measure_start_and_result(const FinishedRun& run, RunChannel& channel) {
   SharedScoring shared;
   const HeldoutSample& sample = shared.sample;
-  task::JudgedScores scores{.model = {}, .is_start_lost = run.start.is_lost};
+  task::JudgedScores scores{
+      .model = {}, .is_start_lost = run.start.is_lost, .unknown_answers = unknown_answers_of(run)};
   // Beating an untrained head proves nothing, so a new head only gets its score.
   if (!began_with_new_head(run)) {
     task::TaskMeasure& start = scores.start.emplace();
@@ -295,7 +311,8 @@ Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& chan
   Finding by_loss = compare_patient_losses(run, loss).value_or(loss);
   by_loss.judgement.finding += "; " + measure + " was not measured";
   if (const std::string obstacle = verdict_obstacle(run.config); !obstacle.empty()) {
-    by_loss.judgement.finding += ", as it " + obstacle;
+    by_loss.judgement.finding +=
+        ", as it " + obstacle + task::unknown_answers_remark(unknown_answers_of(run));
     return by_loss;
   }
   keep_finding(run, by_loss, loss, channel);  // This one remains if the process is killed.

@@ -51,7 +51,7 @@ Status run_compare(const CompareFlags& flags) {
   HIPPOCRYPT_TRY_VOID(register_python_strategies());
   HIPPOCRYPT_TRY(auto comparison, comparison_of(flags));
   HIPPOCRYPT_TRY(const auto arms, compare::make_arms(comparison));
-  HIPPOCRYPT_TRY_VOID(fit_measures_to_task(arms.base.task, comparison));
+  HIPPOCRYPT_TRY_VOID(fit_measures_to_task(arms.base, comparison));
   std::filesystem::path folder = flags.out;
   if (folder.empty()) folder = "comparisons" / std::filesystem::path{flags.file}.stem();
   HIPPOCRYPT_TRY_VOID(create_private_folder(folder));
@@ -104,8 +104,8 @@ void add_compare(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(compare::fewest_seeds, compare::most_seeds));
   add_repeatable(
       command, "--measures", flags.measures,
-      "What to compare, out of loss,f1,rouge,content,accuracy,epsilon,bytes,seconds; default: "
-      "the file's, or loss,epsilon,seconds and the task's score")
+      "What to compare, out of loss,f1,exact,rouge,content,accuracy,epsilon,bytes,seconds; "
+      "default: the file's, or loss,epsilon,seconds and the task's score")
       ->delimiter(',');
   add_repeatable(
       command, "--arm", flags.arms,

@@ -136,6 +136,7 @@ EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
   if (document.at("version") == patient_count_format.version)
     read_count_settings(document.at("count"), result);
   result.starts_untrained = document.value("starts_untrained", false);
+  result.scores_items = document.value("scores_items", false);
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
   result.layout.kind = count_kind_in(document);
   result.layout.has_content = document.at("version") == content_scores_format.version;
@@ -210,6 +211,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
        is_count ? "patients" : count_kind_names.at(static_cast<std::size_t>(result.layout.kind))}};
   evaluation_setting_fields(JsonFieldWriter{document}, result);
   if (result.starts_untrained && !result.settings.only) document["starts_untrained"] = true;
+  if (result.scores_items) document["scores_items"] = true;
   if (!is_count && result.after() != nullptr && document.at("after").is_null())
     document["is_hidden"] = true;
   if (!result.layout.fields.empty()) document["fields"] = fields_json(result);

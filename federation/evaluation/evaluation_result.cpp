@@ -118,7 +118,8 @@ EvaluationResult EvaluationResult::of(const FederationConfig& config) {
           config.training_rounds(),
           {},
           config.hospitals.size(),
-          config.has_head() && config.adapter.start.empty()};
+          config.has_head() && config.adapter.start.empty(),
+          type_of(config.task).has_free_answers && !config.evaluation.counts_patients()};
 }
 
 task::NoisyCounts EvaluationResult::counts_of(const EvaluatedRound& evaluated) const {
@@ -178,6 +179,8 @@ std::string EvaluationResult::verdict() const {
   const ContentChange content{content_score(*this, first), content_score(*this, last)};
   std::string text = measure_sentence(*this, *last, content) + content_sentence(*this, content) +
                      field_sentences(*this, *last);
+  if (scores_items && scores_of(*last).front().estimate)
+    text += " Any codes, lists and JSON count in ROUGE-L by the F1 of their whole items.";
   if (has_stopped_early()) {
     text += fmt::format(" The run stopped early, after {} of {} rounds.", history.rounds_trained,
                         rounds_planned);

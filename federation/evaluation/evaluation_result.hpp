@@ -51,6 +51,8 @@ struct EvaluationResult {
   EvaluationHistory history = {};
   std::size_t hospitals_planned = 0;  ///< stored only with a count of patients
   bool starts_untrained = false;      ///< Beating such a head does not show that training helped.
+  /// Says that ROUGE-L compares the whole items of references that are codes, lists or JSON.
+  bool scores_items = false;
 
   /// Returns the result of a run that has not begun.
   static EvaluationResult of(const FederationConfig& config);

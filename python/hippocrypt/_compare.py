@@ -13,7 +13,7 @@ from hippocrypt._run import Report, Table
 from hippocrypt._settings import Settings, toml_of
 from hippocrypt._strategy import StrategyServer
 
-MEASURES = ("loss", "f1", "rouge", "content", "accuracy", "epsilon", "bytes", "seconds")
+MEASURES = ("loss", "f1", "exact", "rouge", "content", "accuracy", "epsilon", "bytes", "seconds")
 
 
 @dataclass(frozen=True)

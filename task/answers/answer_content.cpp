@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "base/trim.hpp"
-#include "task/answers/rouge.hpp"
+#include "task/answers/answer_items.hpp"
+#include "task/answers/answer_score.hpp"
 #include "task/answers/stems.hpp"
 #include "task/scoring/measure.hpp"
 
@@ -89,9 +89,11 @@ double content_against_others(const Documents& documents, const ScoredStems& ste
   return sums.common > 0 && sums.of_both > 0 ? 2 * sums.common / sums.of_both : 0;
 }
 
-/// A bare number or word is no sign that JSON is wanted.
-bool is_json_document(std::string_view text) {
-  return (text.starts_with('{') || text.starts_with('[')) && nlohmann::json::accept(text);
+Stems scored_stems_of(AnswerKind kind, std::string_view text) {
+  Stems stems;
+  for (const std::string& unit : compared_units(kind, text))
+    stems.insert(kind == AnswerKind::values || has_digit_in(unit) ? unit : stem_of(unit));
+  return stems;
 }
 
 /// Returns each long word with the next one.
@@ -110,21 +112,26 @@ Stems phrases_of(std::string_view text) {
 }  // namespace
 
 AnswerContent content_of(const Task& task, const ScoredModel& answered) {
-  AnswerContent content;
+  AnswerContent content{.kind = answer_kind_of(answered)};
   ScoredStems stems;
-  bool wants_json = true;
-  std::size_t valid_json = 0;
-  for (std::size_t i = 0; i < answered.documents.size(); ++i) {
+  const std::size_t answers = answered.documents.size();
+  std::size_t json_references = 0, valid_json = 0;
+  for (std::size_t i = 0; i < answers; ++i) {
     const std::string reference =
         last_exchange(*answered.documents[i].note, answered.request.task).reference;
-    const std::string_view answer = without_outer_spaces(answered.predictions[i].answer);
-    stems.answers.push_back(stems_of(answer));
-    stems.references.push_back(stems_of(reference));
-    if (answer == reference) ++content.exact_matches;
-    wants_json = wants_json && is_json_document(reference);
-    if (wants_json && is_json_document(answer)) ++valid_json;
+    const std::string& answer = answered.predictions[i].answer;
+    const bool is_exact = is_exact_match(reference, answer);
+    stems.answers.push_back(scored_stems_of(content.kind, is_exact ? reference : answer));
+    stems.references.push_back(scored_stems_of(content.kind, reference));
+    content.rouge += answer_score(AnswerKind::prose, reference, answer);
+    if (is_exact) ++content.exact_matches;
+    if (reference.empty()) ++content.blank_references;
+    if (is_json_document(reference)) ++json_references;
+    if (is_json_document(answer) || (is_exact && reference.empty())) ++valid_json;
   }
-  if (wants_json) content.valid_json = valid_json;
+  content.rouge /= static_cast<double>(answers);
+  if (json_references > 0 && json_references + content.blank_references == answers)
+    content.valid_json = valid_json;
   const StemWeights weights{stems.references};
   const TaskMeasure score =
       measure_of(task, answered, [&](std::size_t i, std::span<double> counts) {

@@ -9,8 +9,8 @@
 
 namespace hippocrypt::task {
 
-/// Scores words by their first five characters, and weights them by their squared inverse document
-/// frequency among the references.
+/// Scores the words of prose by their first five characters, and items and words with digits whole.
+/// Each is weighted by its squared inverse document frequency among the references.
 AnswerContent content_of(const Task& task, const ScoredModel& answered);
 
 /// Adds the F1 of the pairs of long words that the answer and the reference have copied from the

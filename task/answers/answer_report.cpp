@@ -1,77 +1,96 @@
-// Writes what `eval generation` says: ROUGE and content beside the baselines, and faults of the
-// answers.
+// Writes what `eval generation` says: the scores beside the baselines, and faults of the answers.
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <functional>
 #include <map>
 
 #include "base/text_table.hpp"
+#include "base/trim.hpp"
 #include "clinical/terms/answer_findings.hpp"
 #include "task/answers/answer_content.hpp"
+#include "task/answers/answer_items.hpp"
+#include "task/answers/answer_score.hpp"
 #include "task/answers/answer_task.hpp"
 #include "task/answers/answer_variety.hpp"
 #include "task/answers/new_numbers.hpp"
-#include "task/answers/rouge.hpp"
+#include "task/notes/windows.hpp"
 #include "task/scoring/judgement.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-TaskMeasure measure_ngrams(const Task& task, const ScoredModel& model, std::size_t n) {
+using PairScore = std::function<double(std::string_view reference, std::string_view answer)>;
+
+TaskMeasure mean_pair_score(const Task& task, const ScoredModel& model, const PairScore& score_of) {
   return measure_of(task, model, [&](std::size_t i, std::span<double> counts) {
-    const std::string reference =
-        last_exchange(*model.documents[i].note, model.request.task).reference;
-    const double score =
-        rouge_n(rouge_words(reference), rouge_words(model.predictions[i].answer), n);
+    const Exchange exchange = last_exchange(*model.documents[i].note, model.request.task);
+    const double score = score_of(exchange.reference, model.predictions[i].answer);
     counts[0] += score;
     counts[1] += 1 - score;
   });
 }
 
-/// Adds the model's three scores to the table and the list, and returns its ROUGE-L.
-TaskMeasure add_rouge_row(const Task& task, const ScoredModel& model, TextTable& table,
-                          nlohmann::ordered_json& list) {
-  constexpr std::array keys{"rouge1", "rouge2", "rougeL"};
-  const std::array scores{measure_ngrams(task, model, 1), measure_ngrams(task, model, 2),
-                          measure_of(task, model)};
-  std::vector<std::string> cells{model.name};
-  nlohmann::ordered_json entry{{"model", model.name}};
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    cells.push_back(estimate_text(CountKind::rouge, scores[i]));
-    entry[keys[i]] = {{"value", scores[i].value}, {"low", scores[i].low}, {"high", scores[i].high}};
-  }
-  table.add_row(std::move(cells));
-  list.push_back(std::move(entry));
-  return scores.back();
+double ngram_score(std::size_t n, std::string_view reference, std::string_view answer) {
+  if (is_exact_match(reference, answer)) return 1;
+  return rouge_n(rouge_words(reference), rouge_words(answer), n);
 }
 
-/// Makes the tables that say whether the answers have the references' content.
-class ContentTables {
- public:
-  ContentTables(const Task& task, const ReportInput& input) : task_{task}, input_{input} {}
+/// Adds the estimate to a model's entry in JSON, and returns its cell in a table.
+std::string add_answer_estimate(const char* key, const Estimate& score,
+                                nlohmann::ordered_json& entry) {
+  entry[key] = {{"value", score.value}, {"low", score.low}, {"high", score.high}};
+  return estimate_text(CountKind::rouge, score);
+}
 
-  /// Adds a model's rows, and the same figures to its entry in JSON.
-  AnswerContent add(const ScoredModel& model, nlohmann::ordered_json& entry) {
-    AnswerContent content = content_of(task_, model);
-    const Estimate& score = content.score;
-    entry["content"] = {{"value", score.value}, {"low", score.low}, {"high", score.high}};
+/// Makes the tables of scores. JSON has ROUGE for all answers, but the text only for prose.
+class AnswerTables {
+ public:
+  AnswerTables(const Task& task, const ReportInput& input, AnswerKind kind)
+      : task_{task}, input_{input}, is_prose_{kind == AnswerKind::prose} {}
+
+  /// Adds a model's rows, and the same figures to a list in JSON. Returns the model's measure.
+  TaskMeasure add(const ScoredModel& model, nlohmann::ordered_json& list) {
+    TaskMeasure measure = measure_of(task_, model);
+    nlohmann::ordered_json entry{{"model", model.name}};
+    const AnswerContent& content = measure.content.emplace(content_of(task_, model));
+    const std::string exact_matches = std::to_string(content.exact_matches);
+    if (!is_prose_)
+      items_.add_row({model.name, add_answer_estimate("item_f1", measure, entry), exact_matches});
+    const auto add_rouge = [&](const char* key, const PairScore& score_of) {
+      return add_answer_estimate(key, mean_pair_score(task_, model, score_of), entry);
+    };
+    rouge_.add_row({model.name, add_rouge("rouge1", std::bind_front(ngram_score, 1U)),
+                    add_rouge("rouge2", std::bind_front(ngram_score, 2U)),
+                    add_rouge("rougeL", std::bind_front(answer_score, AnswerKind::prose))});
+    content_.add_row({model.name, add_answer_estimate("content", content.score, entry),
+                      fmt::format("{:.1f} %", 100 * content.against_others), exact_matches});
     entry["content_against_other_patients"] = content.against_others;
     entry["exact_matches"] = content.exact_matches;
     if (content.valid_json) entry["valid_json"] = *content.valid_json;
-    scores_.add_row({model.name, estimate_text(CountKind::rouge, score),
-                     fmt::format("{:.1f} %", 100 * content.against_others),
-                     std::to_string(content.exact_matches)});
     if (input_.findings) add_findings(model.name, count_findings(*input_.findings, model), entry);
-    return content;
+    list.push_back(std::move(entry));
+    return measure;
   }
 
-  std::string text() const {
-    std::string text =
-        "Content: the F1 of words, in which rare ones count most\n\n" + scores_.str();
+  std::string text(const std::string& scope) const {
+    std::string text = fmt::format("{} on {}, with 95 % intervals\n\n",
+                                   is_prose_ ? "ROUGE" : "Codes, lists or JSON", scope);
+    if (is_prose_) {
+      text += rouge_.str() + "\nContent: the F1 of words, in which rare ones count most\n\n" +
+              content_.str();
+    } else {
+      text += items_.str();
+    }
     if (input_.findings) text += "\nFindings of the list\n\n" + findings_.str();
-    return text;
+    return text + '\n';
+  }
+
+  const char* explanation() const {
+    if (!is_prose_) return "An item counts only if all of it is right, but in any order.\n";
+    return "These scores count the words that two texts share. They do not measure whether an "
+           "answer is true.\n";
   }
 
  private:
@@ -92,10 +111,17 @@ class ContentTables {
 
   const Task& task_;
   const ReportInput& input_;
-  TextTable scores_{{{"answers of"},
-                     {"content", Align::right},
-                     {"against other patients", Align::right},
-                     {"exact matches", Align::right}}};
+  bool is_prose_;
+  TextTable items_{
+      {{"answers of"}, {"F1 of items", Align::right}, {"exact matches", Align::right}}};
+  TextTable rouge_{{{"answers of"},
+                    {"ROUGE-1", Align::right},
+                    {"ROUGE-2", Align::right},
+                    {"ROUGE-L", Align::right}}};
+  TextTable content_{{{"answers of"},
+                      {"content", Align::right},
+                      {"against other patients", Align::right},
+                      {"exact matches", Align::right}}};
   TextTable findings_{{{"answers of"},
                        {"F1", Align::right},
                        {"right", Align::right},
@@ -121,8 +147,10 @@ Result<ScoredModel> answers_in_table(const Task& task, const ReportInput& input,
   }
   HIPPOCRYPT_TRY(Documents documents, task.known_documents(input.scored.notes, input.request.task));
   ScoredModel model{input.request, std::move(documents), {}, "predictions"};
+  model.request.answer_kind = answer_kind_of(model);
   for (const Document& one : model.documents)
-    model.predictions.push_back({.answer = std::string{answers[one.note]}});
+    model.predictions.push_back(
+        {.answer = notes::with_line_feeds(without_outer_spaces(answers[one.note]))});
   return model;
 }
 
@@ -134,7 +162,7 @@ void add_answer_details(const ScoredModel& model, const ReportInput& input, Repo
     if (one.is_cut_short) ++cut_answers;
     if (one.is_loop_cut) ++loops;
     if (one.before_quotes) ++quoting;
-    if (one.answer.empty()) ++empty;
+    if (one.answer.empty() && !model.documents[i].note->has_blank_answer) ++empty;
     if (!new_numbers(one.answer, last_exchange(*model.documents[i].note, model.request.task).asked)
              .empty())
       ++with_numbers;
@@ -170,38 +198,34 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
   }
   const std::vector<ScoredModel>& models = input.table ? of_table : input.models;
   const ScoredModel& detailed = models.at(input.detailed);
-  Report out{{{"version", report_version}}};
-  TextTable table{{{"answers of"},
-                   {"ROUGE-1", Align::right},
-                   {"ROUGE-2", Align::right},
-                   {"ROUGE-L", Align::right}}};
+  const AnswerKind kind = answer_kind_of(detailed);
+  Report out{{{"version", report_version}, {"measure", answer_measure_name(kind)}}};
+  AnswerTables tables{*this, input, kind};
   std::vector<TaskMeasure> others;
-  ContentTables contents{*this, input};
-  const auto add_rows = [&](const ScoredModel& model, nlohmann::ordered_json& list) {
-    TaskMeasure measure = add_rouge_row(*this, model, table, list);
-    measure.content = contents.add(model, list.back());
-    return measure;
-  };
   for (const ScoredModel& baseline : baselines(detailed))
-    others.push_back(add_rows(baseline, out.json["baselines"]));
+    others.push_back(tables.add(baseline, out.json["baselines"]));
   for (const ScoredModel& model : models)
-    out.measures.push_back(add_rows(model, out.json["models"]));
+    out.measures.push_back(tables.add(model, out.json["models"]));
   TaskMeasure& own = out.measures[input.detailed];
   own.baselines = std::move(others);
   out.json["notes"] = own.notes;
   out.json["patients"] = own.patients;
-  out.text = fmt::format("ROUGE on {}, with 95 % intervals\n\n{}\n{}\n",
-                         input.scope(own.notes, own.patients), table.str(), contents.text());
+  if (own.content) out.json["blank_references"] = own.content->blank_references;
+  // A table is joined to all notes, so reading has kept those without an answer.
+  const std::size_t unknown =
+      input.table ? input.scored.notes.size() - own.cases : input.scored.unknown_answers;
+  out.json["unknown_answers"] = unknown;
+  out.text = tables.text(input.scope(own.notes, own.patients));
   // A caller that scores the base model adds the verdict itself, because it knows the run's start.
   if (input.detailed == 0) {
     const std::string sentence =
-        judge({type().name}, {.model = own, .are_heldout = input.scored.are_heldout}).sentence();
+        judge({type().name},
+              {.model = own, .are_heldout = input.scored.are_heldout, .unknown_answers = unknown})
+            .sentence();
     out.json["verdict"] = sentence;
     out.text += sentence + '\n';
   }
-  out.text +=
-      "These scores count the words that two texts share. They do not measure whether an answer "
-      "is true.\n";
+  out.text += tables.explanation();
   add_answer_details(detailed, input, out);
   return out;
 }

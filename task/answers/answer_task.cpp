@@ -1,24 +1,51 @@
 #include "task/answers/answer_task.hpp"
 
 #include "task/answers/answer_content.hpp"
+#include "task/answers/answer_items.hpp"
+#include "task/answers/answer_score.hpp"
 #include "task/answers/answer_variety.hpp"
 #include "task/answers/exchange.hpp"
 #include "task/answers/new_numbers.hpp"
-#include "task/answers/rouge.hpp"
 
 namespace hippocrypt::task {
+namespace {
+
+AnswerKind kind_to_score(const Request& request, std::string_view reference) {
+  return request.answer_kind ? *request.answer_kind : kind_of_reference(reference);
+}
+
+bool is_different_answer(AnswerKind kind, std::string_view reference, std::string_view answer) {
+  constexpr double least_similar_score = 0.5;
+  const double score = answer_score(kind, reference, answer);
+  if (kind == AnswerKind::prose) return score < least_similar_score;
+  // Repeats count here, so that "yes; no; no" differs from "yes; yes; no".
+  return score < 1 || answer_items(reference) != answer_items(answer);
+}
+
+}  // namespace
 
 bool AnswerTask::has_answer(const notes::Note& note, const TaskConfig& config) const {
-  return !last_exchange(note, config).reference.empty();
+  return last_exchange(note, config).has_answer;
+}
+
+Result<ScoredModel> AnswerTask::question(const TaskModel& model, const TaskConfig& own,
+                                         std::span<const notes::Note> notes,
+                                         const Request& request) const {
+  HIPPOCRYPT_TRY(ScoredModel asked, Task::question(model, own, notes, request));
+  asked.request.answer_kind = answer_kind_of(asked);
+  return asked;
 }
 
 void AnswerTask::count(const Request& request, const Document& document,
                        const Prediction& prediction, std::span<double> counts) const {
   const Exchange exchange = last_exchange(*document.note, request.task);
-  const double score = rouge_l(rouge_words(exchange.reference), rouge_words(prediction.answer));
+  const AnswerKind kind = kind_to_score(request, exchange.reference);
+  const double score = answer_score(kind, exchange.reference, prediction.answer);
   counts[0] += score;
   counts[1] += 1 - score;
-  if (counts.size() > 2) count_copied_phrases(exchange, prediction.answer, counts.subspan(2));
+  // Phrases ignore signs and digits, so they would flatter a wrong value.
+  if (counts.size() > 2 && kind == AnswerKind::prose)
+    count_copied_phrases(exchange, prediction.answer, counts.subspan(2));
 }
 
 std::vector<ScoredModel> AnswerTask::baselines(const ScoredModel& scored) const {
@@ -41,14 +68,13 @@ std::optional<AnswerContent> AnswerTask::content(const ScoredModel& answered) co
 
 std::vector<Mistake> AnswerTask::mistakes(const Request& request, const Document& document,
                                           const Prediction& prediction) const {
-  constexpr double least_similar_score = 0.5;
   Exchange exchange = last_exchange(*document.note, request.task);
   const std::string& reference = exchange.reference;
   std::vector<Mistake> found;
   const auto add = [&](const char* error) {
     found.push_back({.error = error, .expected = reference, .predicted = prediction.answer});
   };
-  if (rouge_l(rouge_words(reference), rouge_words(prediction.answer)) < least_similar_score)
+  if (is_different_answer(kind_to_score(request, reference), reference, prediction.answer))
     add("different answer");
   if (prediction.is_cut_short || prediction.is_loop_cut) add("cut answer");
   exchange.asked.push_back({"assistant", reference});  // A number of the reference is no error.

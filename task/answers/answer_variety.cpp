@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
+#include "task/answers/answer_score.hpp"
 #include "task/answers/exchange.hpp"
-#include "task/answers/rouge.hpp"
 #include "task/scoring/measure.hpp"
 
 namespace hippocrypt::task {
@@ -15,7 +15,7 @@ namespace {
 
 /// Texts are compared in pairs, so their number is limited.
 constexpr std::size_t most_compared_texts = 200;
-/// Two texts with this ROUGE-L are variants of each other.
+/// Two texts with this score are variants of each other.
 constexpr double variant_score = 0.6;
 
 using ComparedTexts = std::vector<RougeWords>;
@@ -33,11 +33,11 @@ std::vector<std::size_t> compared_documents(const Documents& documents) {
   return chosen;
 }
 
-ComparedTexts compared_references(const ScoredModel& scored) {
+ComparedTexts compared_references(AnswerKind kind, const ScoredModel& scored) {
   ComparedTexts references;
   for (const std::size_t i : compared_documents(scored.documents))
-    references.push_back(
-        rouge_words(last_exchange(*scored.documents[i].note, scored.request.task).reference));
+    references.push_back(compared_units(
+        kind, last_exchange(*scored.documents[i].note, scored.request.task).reference));
   return references;
 }
 
@@ -45,7 +45,7 @@ double largest_alike_share(const ComparedTexts& texts) {
   std::ptrdiff_t most = 0;
   for (const RougeWords& centre : texts) {
     const auto is_variant = [&](const RougeWords& text) {
-      return text == centre || rouge_l(centre, text) >= variant_score;
+      return rouge_l(centre, text) >= variant_score;
     };
     most = std::max(most, std::ranges::count_if(texts, is_variant));
   }
@@ -66,19 +66,21 @@ double score_against_others(const ComparedTexts& references, const ComparedTexts
 
 struct DistinctReference {
   std::string text;
+  RougeWords units;
   std::set<std::string_view> patients = {};
   double summed_score = 0;  ///< against the other references
 };
 
 /// Returns the references that the most patients have, in the order of the documents.
-std::vector<DistinctReference> most_frequent_references(const ScoredModel& scored) {
+std::vector<DistinctReference> most_frequent_references(AnswerKind kind,
+                                                        const ScoredModel& scored) {
   std::map<RougeWords, std::size_t> places;
   std::vector<DistinctReference> distinct;
   std::size_t most = 0;
   for (const Document& document : scored.documents) {
     std::string text = last_exchange(*document.note, scored.request.task).reference;
-    const auto [place, is_new] = places.emplace(rouge_words(text), distinct.size());
-    if (is_new) distinct.push_back({std::move(text)});
+    const auto [place, is_new] = places.emplace(compared_units(kind, text), distinct.size());
+    if (is_new) distinct.push_back({std::move(text), place->first});
     std::set<std::string_view>& patients = distinct[place->second].patients;
     patients.insert(document.note->patient_id);
     most = std::max(most, patients.size());
@@ -92,16 +94,15 @@ std::vector<DistinctReference> most_frequent_references(const ScoredModel& score
 }  // namespace
 
 std::vector<std::string> commonest_answers(const ScoredModel& scored) {
-  std::vector<DistinctReference> candidates = most_frequent_references(scored);
-  ComparedTexts references = compared_references(scored);
+  const AnswerKind kind = answer_kind_of(scored);
+  std::vector<DistinctReference> candidates = most_frequent_references(kind, scored);
+  ComparedTexts references = compared_references(kind, scored);
   // A run and `eval` order the same notes differently, which must not decide a tie.
   std::ranges::sort(references);
-  std::ranges::sort(candidates, {},
-                    [](const DistinctReference& one) { return rouge_words(one.text); });
+  std::ranges::sort(candidates, {}, &DistinctReference::units);
   for (DistinctReference& candidate : candidates) {
-    const RougeWords words = rouge_words(candidate.text);
     for (const RougeWords& other : references) {
-      if (other != words) candidate.summed_score += rouge_l(other, words);
+      if (other != candidate.units) candidate.summed_score += rouge_l(other, candidate.units);
     }
   }
   std::ranges::stable_sort(candidates, std::greater{}, &DistinctReference::summed_score);
@@ -117,13 +118,14 @@ std::vector<std::string> commonest_answers(const ScoredModel& scored) {
 }
 
 AnswerVariety variety_of(const ScoredModel& answered) {
-  const ComparedTexts references = compared_references(answered);
+  const AnswerKind kind = answer_kind_of(answered);
+  const ComparedTexts references = compared_references(kind, answered);
   if (references.empty()) return {};
   ComparedTexts answers;
   bool has_quotes = false;
   for (const std::size_t i : compared_documents(answered.documents)) {
     const Prediction& one = answered.predictions[i];
-    answers.push_back(rouge_words(one.before_quotes.value_or(one.answer)));
+    answers.push_back(compared_units(kind, one.before_quotes.value_or(one.answer)));
     has_quotes |= one.before_quotes.has_value();
   }
   double sum = 0;
@@ -134,7 +136,8 @@ AnswerVariety variety_of(const ScoredModel& answered) {
           .own_score = sum / static_cast<double>(answers.size()),
           .other_score = score_against_others(references, answers),
           .reference_score = score_against_others(references, references),
-          .has_quotes = has_quotes};
+          .has_quotes = has_quotes,
+          .kind = kind};
 }
 
 std::optional<Notice> AnswerVariety::warning() const {
@@ -148,7 +151,7 @@ std::optional<Notice> AnswerVariety::warning() const {
         "same_answer",
         scope + fmt::format("the model gives {:.0f} % of {} patients the same answer or a "
                             "variant of it, against {:.0f} % in the references, so its "
-                            "ROUGE is misleading; read its answers before you use it",
+                            "score is misleading; read its answers before you use it",
                             100 * alike_answers, patients, 100 * alike_references));
   }
   // Variants that share no words, such as two ways to say "normal", show only in this gain.
@@ -157,9 +160,9 @@ std::optional<Notice> AnswerVariety::warning() const {
       "same_answer",
       scope + fmt::format(
                   "the answers hardly depend on the input, and may be variants of the same answer: "
-                  "their ROUGE-L is {:.1f} % against their own references and {:.1f} % against "
+                  "their {} is {:.1f} % against their own references and {:.1f} % against "
                   "other patients'; read them before you use the model",
-                  100 * own_score, 100 * other_score));
+                  answer_measure_name(kind), 100 * own_score, 100 * other_score));
 }
 
 }  // namespace hippocrypt::task

@@ -20,10 +20,11 @@ struct AnswerVariety {
   std::size_t patients = 0;
   /// These are the largest shares of the answers, and of the references, that resemble one text.
   double alike_answers = 0, alike_references = 0;
-  double own_score = 0;        ///< is the answers' ROUGE-L against their own references
-  double other_score = 0;      ///< is their ROUGE-L against other patients' references
-  double reference_score = 0;  ///< is the references' ROUGE-L against each other
+  double own_score = 0;        ///< is the answers' measure against their own references
+  double other_score = 0;      ///< is their measure against other patients' references
+  double reference_score = 0;  ///< is the references' measure against each other
   bool has_quotes = false;     ///< The figures leave quotes out, which would hide a stock answer.
+  AnswerKind kind = AnswerKind::prose;
 
   /// Warns if nearly everybody gets the same answer, or variants of it.
   std::optional<Notice> warning() const;

@@ -60,6 +60,11 @@ std::vector<notes::TextPlace> word_places(std::string_view text) {
   return notes::matched_places(text, word);
 }
 
+bool has_digit_in(std::string_view word) {
+  static const RE2 digit{R"(\pN)"};
+  return notes::has_match(word, digit);
+}
+
 double rouge_n(const RougeWords& reference, const RougeWords& answer, std::size_t n) {
   if (reference.size() < n || answer.size() < n) return 0;
   auto wanted = count_ngrams(reference, n);

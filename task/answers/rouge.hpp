@@ -19,6 +19,8 @@ RougeWords rouge_words(std::string_view text);
 /// Returns where such words stand in the text as it is written.
 std::vector<notes::TextPlace> word_places(std::string_view text);
 
+bool has_digit_in(std::string_view word);
+
 /// Returns the F1 of the n-grams that both texts have.
 double rouge_n(const RougeWords& reference, const RougeWords& answer, std::size_t n);
 

@@ -16,7 +16,7 @@ enum class CountKind : std::uint8_t {
   labels,     ///< true, false and missed predictions of each label in turn
   codes,      ///< those of all labels together
   fields,     ///< the counts of each field in turn
-  rouge       ///< each answer's ROUGE-L, and what that leaves of 1
+  rouge       ///< each answer's ROUGE-L or F1 of items, and what that leaves of 1
 };
 
 struct CountLayout {

@@ -166,7 +166,7 @@ class GeneratedAnswers final : public AnswerTask {
     bool has_input = false;
     for (notes::Turn& turn : turns_of(note, builder.codec.task)) {
       if (turn.role == notes::Role::assistant && turn.is_learned && has_input &&
-          !turn.text.empty()) {
+          (!turn.text.empty() || note.has_blank_answer)) {
         HIPPOCRYPT_TRY(TokenSequence next, answer_sequence(asked, turn.text, builder));
         next.identity = sequence_identity(note, asked.size(), next.tokens);
         if (next.size() > 0) add_or_continue(std::move(next), sequences);
@@ -195,7 +195,7 @@ class GeneratedAnswers final : public AnswerTask {
     Request asked = request;
     HIPPOCRYPT_TRY(asked.task, settle_answer_task(model, own.is_declared() ? own : request.task,
                                                   request.flags));
-    return Task::question(model, own, notes, asked);
+    return AnswerTask::question(model, own, notes, asked);
   }
 };
 

@@ -55,8 +55,7 @@ std::string baseline_findings(std::span<const TaskMeasure> baselines,
   return text;
 }
 
-std::string content_findings(const AnswerContent& content, const AnswerContent* of_start,
-                             std::size_t answers) {
+std::string content_finding(const AnswerContent& content, const AnswerContent* of_start) {
   std::string text = ". Its content score, which weights rare words, ";
   if (of_start == nullptr) {
     text += "is";
@@ -66,12 +65,18 @@ std::string content_findings(const AnswerContent& content, const AnswerContent* 
     text +=
         fmt::format("{} from {:.1f} % to", has_less ? "fell" : "went", 100 * of_start->score.value);
   }
-  text += fmt::format(" {:.1f} % ({:.1f} % by chance, on other patients' answers)",
-                      100 * content.score.value, 100 * content.against_others);
-  if (content.exact_matches > 0)
-    text += fmt::format(". Exact matches: {} of {}", content.exact_matches, answers);
+  return text + fmt::format(" {:.1f} % ({:.1f} % by chance, on other patients' answers)",
+                            100 * content.score.value, 100 * content.against_others);
+}
+
+std::string answer_counts(const AnswerContent& content, std::size_t answers) {
+  std::string text = fmt::format(". Exact matches: {} of {}", content.exact_matches, answers);
   if (content.valid_json)
     text += fmt::format(". Valid JSON: {} of {}", *content.valid_json, answers);
+  if (content.blank_references > 0) {
+    text += fmt::format(". Blank references, which mean \"none\": {} of {}",
+                        content.blank_references, answers);
+  }
   return text;
 }
 
@@ -79,6 +84,12 @@ std::string content_findings(const AnswerContent& content, const AnswerContent* 
 
 std::string Judgement::sentence() const {
   return is_comparison ? fmt::format("{}: {}.", verdict_opening(outcome), finding) : finding + '.';
+}
+
+std::string unknown_answers_remark(std::size_t count) {
+  if (count == 0) return {};
+  return fmt::format(". Inputs that are left out because their answer is blank or unknown: {}",
+                     count);
 }
 
 std::string doubt_about(const ScoreGain& gain) {
@@ -94,7 +105,8 @@ Judgement judge(const TaskConfig& task, const JudgedScores& scores) {
     gains.over_baselines.push_back(paired_gain(model, baseline));
   const AnswerContent* start_content =
       scores.start && scores.start->content ? &*scores.start->content : nullptr;
-  gains.has_less_content = model.content && start_content != nullptr &&
+  const bool is_prose = model.content && model.content->kind == AnswerKind::prose;
+  gains.has_less_content = is_prose && start_content != nullptr &&
                            model.content->score.value < start_content->score.value;
   std::string finding;
   if (scores.start) {
@@ -113,7 +125,11 @@ Judgement judge(const TaskConfig& task, const JudgedScores& scores) {
                           scores.higher_loss->before, scores.higher_loss->after, finding);
   }
   finding += baseline_findings(model.baselines, gains.over_baselines);
-  if (model.content) finding += content_findings(*model.content, start_content, model.cases);
+  if (model.content) {
+    if (is_prose) finding += content_finding(*model.content, start_content);
+    finding += answer_counts(*model.content, model.cases);
+  }
+  finding += unknown_answers_remark(scores.unknown_answers);
   if (scores.is_start_lost) finding += lost_start_remark;
   if (model.warning) finding += ". Warning: " + model.warning->text;
   return {outcome, std::move(finding), scores.start.has_value(), is_by_loss};

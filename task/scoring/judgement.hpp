@@ -20,7 +20,8 @@ struct JudgedScores {
   bool is_start_lost = false;  ///< says that `start` only stands in for the real one
   std::optional<LossChange> higher_loss = {};  ///< is set if the run's loss has clearly risen
   bool are_heldout = true;
-  std::size_t sampled_from = 0;  ///< counts all cases if only a sample of them was scored
+  std::size_t sampled_from = 0;     ///< counts all cases if only a sample of them was scored
+  std::size_t unknown_answers = 0;  ///< counts the inputs that were left out for lack of an answer
 };
 
 struct Judgement {
@@ -39,6 +40,9 @@ Judgement judge(const TaskConfig& task, const JudgedScores& scores);
 /// Follows a finding that compares with a stand-in for the start.
 inline constexpr const char* lost_start_remark =
     ". The adapter builds on earlier training, and its own start is not here to compare with";
+
+/// Follows a finding if inputs were left out for lack of an answer, and is otherwise empty.
+std::string unknown_answers_remark(std::size_t count);
 
 /// Returns the words that end the clause about a change, which are empty if it is clear.
 std::string doubt_about(const ScoreGain& gain);

@@ -87,6 +87,7 @@ TaskMeasure measure_of(
                       0,
                       std::move(draws),
                       answered.documents.size()};
+  if (const auto kind = answered.request.answer_kind) measure.name = answer_measure_name(*kind);
   measure.model = answered.name;
   for (const Document& one : answered.documents) measure.notes += 1 + one.other_notes.size();
   for (const NoisyCounts& field : counts_by_field({layout, sums})) {

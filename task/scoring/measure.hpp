@@ -8,8 +8,10 @@
 
 namespace hippocrypt::task {
 
-/// Returns a name such as "strict F1", or null for a task whose measure is the loss.
+/// Returns a name such as "strict F1", or null for a task whose measure is the loss. That of
+/// written answers depends on their references, so only a TaskMeasure has its exact name.
 inline const char* task_measure_name(const TaskConfig& task) {
+  if (type_of(task).has_free_answers) return "answer quality";
   return type_of(task).has_answers ? measure_name(count_layout(task).kind) : nullptr;
 }
 

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <charconv>
-#include <nlohmann/json.hpp>
 
-#include "base/ordered_json.hpp"
 #include "base/text.hpp"
 #include "base/text_table.hpp"
 #include "base/trim.hpp"
 #include "task/config/task_config.hpp"
+#include "task/notes/reading/json_fields.hpp"
 #include "task/notes/reading/tables/table_opener.hpp"
 #include "task/notes/words.hpp"
 
@@ -25,19 +24,22 @@ Result<std::size_t> prediction_column(PredictionTable& table, const std::string&
   return Error{Errc::limit_exceeded, fmt::format("more than {} columns", most_prediction_columns)};
 }
 
-std::string json_cell_text(const nlohmann::ordered_json& value) {
-  const auto text_of = [](const nlohmann::ordered_json& one) {
-    if (one.is_string()) return one.get<std::string>();
-    return one.is_null() || one.is_structured() ? std::string{} : one.dump();
-  };
-  if (!value.is_array()) return text_of(value);
+/// A written answer stays JSON, as its reference does. Any other list becomes the texts of a cell.
+Result<std::string> json_cell_text(notes::JsonField field, bool keeps_json) {
+  if (field.type == notes::JsonType::null) return std::string{};
+  if (keeps_json || !field.is_nested()) return std::move(field.value);
   std::string text;
-  for (const auto& one : value)
-    text.append(text.empty() ? "" : list_separator).append(text_of(one));
+  if (field.type == notes::JsonType::object) return text;
+  HIPPOCRYPT_TRY(const auto elements, notes::split_json(field.value));
+  for (const notes::JsonField& one : elements) {
+    if (one.type != notes::JsonType::null && !one.is_nested())
+      text.append(text.empty() ? "" : list_separator).append(one.value);
+  }
   return text;
 }
 
-Status read_json_predictions(notes::TextFile& file, PredictionTable& table) {
+Status read_json_predictions(notes::TextFile& file, bool has_written_answers,
+                             PredictionTable& table) {
   notes::LineReader lines{file};
   for (;;) {
     HIPPOCRYPT_TRY(const bool has_line, lines.next());
@@ -47,15 +49,16 @@ Status read_json_predictions(notes::TextFile& file, PredictionTable& table) {
     const std::string_view line =
         lines.line().substr(0, lines.line().find_last_not_of(of_list) + 1);
     if (line.empty()) continue;
-    const auto object = parse_ordered_json(line.substr(line.find_first_not_of(of_list)));
-    if (!object.is_object()) {
+    auto fields = notes::split_json(line.substr(line.find_first_not_of(of_list)));
+    if (!fields) {
       return Error{Errc::malformed, fmt::format("line {} is not a JSON object", lines.number())};
     }
     PredictionRow row{lines.number(), {}};
-    for (const auto& [name, value] : object.items()) {
-      HIPPOCRYPT_TRY(const std::size_t place, prediction_column(table, name));
+    for (notes::JsonField& field : *fields) {
+      HIPPOCRYPT_TRY(const std::size_t place, prediction_column(table, field.name));
       if (place >= row.cells.size()) row.cells.resize(place + 1);
-      row.cells[place] = json_cell_text(value);
+      const bool keeps_json = has_written_answers && field.name == "answer";
+      HIPPOCRYPT_TRY(row.cells[place], json_cell_text(std::move(field), keeps_json));
     }
     table.rows.push_back(std::move(row));
   }
@@ -132,13 +135,14 @@ Status join_predictions(const ScoredNotes& scored, PredictionTable& table) {
 
 }  // namespace
 
-Result<PredictionTable> PredictionTable::read(const std::string& path, const ScoredNotes& scored) {
+Result<PredictionTable> PredictionTable::read(const std::string& path, const ScoredNotes& scored,
+                                              bool has_written_answers) {
   HIPPOCRYPT_TRY(auto input, notes::InputFile::from_path(path));
   HIPPOCRYPT_TRY(auto file, notes::TextFile::open(std::move(input)));
   PredictionTable table{path};
   const bool is_json = after_spaces(file.start()).find_first_of("{[") == 0;
   if (!is_json) HIPPOCRYPT_TRY_VOID(read_csv_predictions(file, table));
-  Status status = is_json ? read_json_predictions(file, table) : Status{};
+  Status status = is_json ? read_json_predictions(file, has_written_answers, table) : Status{};
   if (status) status = join_predictions(scored, table);
   if (!status) return status.error().with_detail(path + ": " + status.error().detail);
   return table;

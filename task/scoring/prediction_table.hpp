@@ -27,7 +27,8 @@ inline constexpr std::string_view list_separator = "; ";
 struct PredictionTable {
   /// Reads CSV, TSV or JSON Lines, and keeps the rows of scored notes. Errors: those of TextFile;
   /// malformed; mismatch (no row is of a scored note, or two notes have the same IDs).
-  static Result<PredictionTable> read(const std::string& path, const ScoredNotes& scored);
+  static Result<PredictionTable> read(const std::string& path, const ScoredNotes& scored,
+                                      bool has_written_answers);
 
   /// Returns an empty text if the row has no such cell.
   std::string_view cell(const PredictionRow& row, const std::string& column) const;

@@ -8,6 +8,7 @@
 
 #include "hippocrypt/notice.hpp"
 #include "task/notes/note.hpp"
+#include "task/notes/note_report.hpp"
 #include "task/notes/origin_marks.hpp"
 #include "task/notes/same_input.hpp"
 
@@ -29,7 +30,11 @@ struct ScoredNotes {
   std::vector<std::string> fields = {};      ///< as which the labels were read
   notes::TrainedInputs trained_inputs = {};  ///< as far as they are known, if inputs are read
   std::filesystem::path run = {};            ///< It is set if these are the notes of that run.
+  std::size_t unknown_answers = 0;           ///< counts the files' inputs whose answer is not known
 };
+
+/// Returns how many inputs of a file have no known answer, so that no score includes them.
+std::size_t count_unknown_answers(const notes::NoteFileReport& report);
 
 /// Sets the member `patient` of each item to the rank of its `note`'s patient among theirs, and
 /// returns the number of patients.

@@ -7,16 +7,20 @@
 #include <vector>
 
 #include "hippocrypt/notice.hpp"
+#include "task/answers/answer_kind.hpp"
 #include "task/config/estimate.hpp"
 
 namespace hippocrypt::task {
 
-/// Holds what is measured of written answers besides ROUGE.
+/// Holds what is measured of written answers besides the measure that judges them.
 struct AnswerContent {
-  Estimate score = {};        ///< is an F1 of words, in which rare ones count most
+  Estimate score = {};        ///< is an F1 of words or items, in which rare ones count most
   double against_others = 0;  ///< is that score against other patients' references
   std::size_t exact_matches = 0;
   std::optional<std::size_t> valid_json = {};  ///< is set if all references are JSON
+  AnswerKind kind = AnswerKind::prose;
+  double rouge = 0;  ///< is the mean ROUGE-L, whatever the kind
+  std::size_t blank_references = 0;
 };
 
 struct FieldMeasure {

@@ -116,7 +116,7 @@ class WrittenAnswers : public ::testing::Test {
       notes_.push_back(pair("findings", reference));
       notes_.back().patient_id = std::to_string(notes_.size());
     }
-    ScoredModel model{{codec_.task},
+    ScoredModel model{{.task = codec_.task, .answer_kind = AnswerKind::prose},
                       task_of(codec_.task).known_documents(notes_, codec_.task).value()};
     for (std::size_t i = 0; i < references.size(); ++i)
       model.predictions.push_back({.answer = answers[i % answers.size()]});

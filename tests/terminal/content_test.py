@@ -13,7 +13,7 @@ SIGNS = ("dry cough", "itchy rash", "high fever")
 
 class Content(ProgramTest):
     def write_notes(self, name: str, patients: int, header: str = "complaint,advice") -> None:
-        rows = (f"{name}{at},The {name} patient of bed {at} has severe {SIGNS[at % 3]},Treat severe {SIGNS[at % 3]}\n"
+        rows = (f"{name}{at},The {name} patient of bed {at} has severe {SIGNS[at % 3]},Treat severe {SIGNS[at % 3]}.\n"
                 for at in range(patients))
         (self.folder / f"{name}.csv").write_text(f"patient_id,{header}\n" + "".join(rows))
 
@@ -84,7 +84,13 @@ class Content(ProgramTest):
         self.write_notes("invented", 30)
         self.init("--notes=invented.csv", "--practice")
         compare = ("compare", "study.toml", "--epsilon=8,16", "--seeds=2")
-        self.assertRegex(self.succeed(*compare), "(?s)ROUGE-L in %.*content score in %")
+        self.assertRegex(self.succeed(*compare), "(?s)exact matches in %.*ROUGE-L in %.*content score in %")
+        notes = self.folder / "invented.csv"
+        notes.write_text(notes.read_text().replace(".\n", "\n"))  # Without a full stop, an answer is a value.
+        shown = self.succeed("compare", "study.toml", "--epsilon=8", "--seeds=1")
+        self.assertRegex(shown, "(?s)F1 of items in %.*exact matches in %")
+        self.assertNotIn("ROUGE", shown)
+        self.assertIn(",rouge,", (self.folder / "comparisons/study/runs.csv").read_text())
 
     def test_a_private_evaluation_counts_the_copied_phrases(self) -> None:
         self.write_notes("invented", 200)
@@ -98,6 +104,7 @@ class Content(ProgramTest):
         self.assertAlmostEqual(copied, 0, delta=0.6)
         self.assertAlmostEqual(missed / (right + wrong), 5 / 3 / 8, delta=0.06)
         self.assertIn("F1 of copied phrases went from", result["sentence"])
+        self.assertIn("count in ROUGE-L by the F1 of their whole items", result["sentence"])
 
 
 if __name__ == "__main__":

@@ -82,7 +82,7 @@ class Writing(PairsTest):
         self.succeed("init", "--model=model", "--notes=pairs.csv", *COLUMNS, "--instruction", INSTRUCTION, "--internal",
                      "--hospital=a", "--rounds=1", "--backend=plain-fp32", *LEARNING)
         self.assertRegex(self.said("train", "study.toml"),
-                         r"Training helped: ROUGE-L rose .* to 100.0 %.* commonest answer \(33.3 %\)")
+                         r"Training helped: F1 of items rose .* to 100.0 %.* commonest answer \(33.3 %\)")
         for check in (self.check_table, self.check_scores, self.check_other_commands, self.check_python,
                       self.check_joint_passes, self.check_chat, self.check_refusals):
             with self.subTest(check.__name__):
@@ -219,6 +219,7 @@ class Writing(PairsTest):
             self.succeed("adapter", "export", "--adapter=study", f"--peft=exported-{version}")
             card = (self.folder / f"exported-{version}/README.md").read_text()
             self.assertEqual(("ROUGE-L" in card, "copied phrases" in card), (True, version == 5))
+            self.assertNotIn("whole items", card)
         self.succeed("train", "study.toml", "--set=evaluation.content=false", "--set=run.name=earlier",
                      "--set=privacy.budget=20")
         earlier = json.loads((self.folder / "runs/earlier/adapter/evaluation.json").read_text())

@@ -113,7 +113,8 @@ Verdict add_verdict(const task::Task& task, const EvaluationPlan& plan,
       .model = is_measured ? out.measures[input.detailed] : measure_for_verdict(task, model),
       .is_start_lost = plan.start.is_lost,
       .higher_loss = plan.start.higher_loss,
-      .are_heldout = plan.scored.are_heldout};
+      .are_heldout = plan.scored.are_heldout,
+      .unknown_answers = plan.scored.unknown_answers};
   if (start) {
     scores.start = is_measured ? out.measures[*start] : measure_of(task, input.models[*start]);
     out.json["compared_with"] = input.models[*start].name;
@@ -166,7 +167,8 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   input.is_brief = !options.verbose;
   input.has_filtered_kinds = !options.reading.kinds.empty();
   if (!options.predictions.empty()) {
-    HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored));
+    HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored,
+                                                            task.type().has_free_answers));
   }
   bool has_untrained_head = false;
   ModelExamples examples;

@@ -71,6 +71,7 @@ Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sou
     HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(path));
     if (account) scored.origins.insert(notes::account_mark(account->digest()));
     if (scored.fields.empty()) scored.fields = file.report.cases.fields;
+    scored.unknown_answers += task::count_unknown_answers(file.report);
     add_scored_file(std::move(file), path, part, scored);
   }
   if (!scored.notes.empty()) return scored;

@@ -78,7 +78,7 @@ std::string example_section(const ReportData& data) {
   std::map<std::string, std::size_t> colours;
   std::string body = html_paragraph("This section quotes held-out notes."), others;
   if (!data.examples->answers.empty()) {
-    body += html_paragraph("Read the answers: ROUGE does not measure whether they are true.");
+    body += html_paragraph("Read the answers: no score measures whether they are true.");
     return html_section("The model at work", body + answers_html(data.examples->answers));
   }
   for (const MarkedNote& note : data.examples->marked) {

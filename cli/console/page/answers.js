@@ -14,7 +14,7 @@ export function accountText({ epsilon_text: epsilon, budget, collusion_epsilon_t
 }
 
 /** These measures are shares. Their names are stored with a run, and do not change. */
-const shareMeasures = ["strict F1", "macro F1", "micro F1", "mean F1", "ROUGE-L"];
+const shareMeasures = ["strict F1", "macro F1", "micro F1", "mean F1", "ROUGE-L", "F1 of items"];
 
 export function changeText(result) {
   const { measure, before, after } = result;

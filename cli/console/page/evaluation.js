@@ -1,7 +1,7 @@
 // The scores of an evaluation. Each count of errors filters the table of errors below them.
 
 import { button, element, fill, hint, named, paragraph, percent, row, table, warning, whole } from "./elements.js";
-import { rougeScores } from "./written_answers.js";
+import { answerScores } from "./written_answers.js";
 
 const numbers = (...names) => names.map((name) => ({ name, css: "number" }));
 const errorColumns = numbers("Known", "Right", "False negatives", "False positives", "Precision", "Recall", "F1");
@@ -75,7 +75,7 @@ const scoredUnits = ({ cases, notes, fields, unit }) => (fields || unit === "cas
 const leftOut = { notes_without_label: "notes without a usable label", notes_without_facts: "notes without annotations", facts_of_other_kinds: "facts of other kinds" };
 
 function viewOf(scores) {
-  if (scores.answers) return rougeScores;
+  if (scores.answers) return answerScores;
   if (scores.fields) return fieldScores;
   return scores.labels ? labelScores : factScores;
 }

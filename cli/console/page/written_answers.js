@@ -1,6 +1,6 @@
 // The parts of pages that belong to the task generation: its instruction, one answer, and the scores of many.
 
-import { element, field, hint, percent, table, textBox, warning } from "./elements.js";
+import { element, field, hint, percent, table, textBox, warning, whole } from "./elements.js";
 
 export const instructionField = (answers) => field("Instruction (optional)",
   textBox("instruction", { class: "wide", value: answers.instruction ?? "", oninput: (event) => (answers.instruction = event.target.value.trim()) }),
@@ -17,12 +17,30 @@ export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: i
   isLoopCut && warning("The answer began to repeat itself, so it ends before the repeats."),
   numbers.length > 0 && warning(`These numbers are not in the note: ${numbers.join("; ")}.`)];
 
-export function rougeScores({ baselines, models: [base, ...tuned], start, answers }) {
+const proseScores = {
+  label: "ROUGE",
+  columns: { rouge1: "ROUGE-1", rouge2: "ROUGE-2", rougeL: "ROUGE-L", content: "Content" },
+  meaning: "ROUGE counts the words that two texts share, and the content score weights them by how rare they are. Neither measures whether an answer is true.",
+};
+
+const valueScores = {
+  label: "Codes, lists or JSON",
+  columns: { item_f1: "F1 of items" },
+  meaning: "The answers are codes, lists or JSON. An item counts only if all of it is right, but in any order.",
+};
+
+export function answerScores({ baselines, models: [base, ...tuned], start, notes, answers }) {
+  const shown = base.item_f1 ? valueScores : proseScores;
   const estimate = ({ value, low, high }) => `${percent(value)} (${percent(low)} to ${percent(high)})`;
-  const columns = [{ name: "Answers of" }, ...["ROUGE-1", "ROUGE-2", "ROUGE-L", "Content"].map((name) => ({ name, css: "number" }))];
-  const rows = [...baselines, base, ...(start ? [start] : []), ...tuned].map((one) => [one.model, ...[one.rouge1, one.rouge2, one.rougeL, one.content].map(estimate)]);
-  return [table(columns, rows, { class: "rows", "aria-label": "ROUGE" }),
-    hint("The brackets hold 95 % intervals. ROUGE counts the words that two texts share, and the content score weights them by how rare they are. Neither measures whether an answer is true."),
+  const names = [...Object.values(shown.columns), "Exact matches"];
+  const columns = [{ name: "Answers of" }, ...names.map((name) => ({ name, css: "number" }))];
+  const rowOf = (one) => [
+    one.model,
+    ...Object.keys(shown.columns).map((key) => estimate(one[key])),
+    `${whole(one.exact_matches)} of ${whole(notes)}`];
+  const rows = [...baselines, base, ...(start ? [start] : []), ...tuned].map(rowOf);
+  return [table(columns, rows, { class: "rows", "aria-label": shown.label }),
+    hint(`The brackets hold 95 % intervals. ${shown.meaning}`),
     element("h2", {}, "Answers side by side"),
     table(["Input", "Reference", "Before training", "After training"].map((name) => ({ name, css: "compared" })), answers,
       { class: "rows", "aria-label": "Answers side by side" })];
