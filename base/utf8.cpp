@@ -1,86 +1,67 @@
 #include "base/utf8.hpp"
 
+#include <utf8proc.h>
+
 #include <algorithm>
+#include <array>
 #include <cstdint>
-#include <cstring>
+
+#include "base/ascii_prefix.hpp"
+#include "base/characters.hpp"
 
 namespace hippocrypt {
 namespace {
 
-bool in(std::uint8_t byte, std::uint8_t low, std::uint8_t high) {
-  return byte >= low && byte <= high;
-}
+constexpr std::size_t longest_utf8_sequence = 4;
 
-/// Of a sequence that begins with `first`; 0: none does.
-std::size_t length_after(std::uint8_t first) {
-  if (first < 0x80) return 1;
-  if (in(first, 0xC2, 0xDF)) return 2;
-  if (in(first, 0xE0, 0xEF)) return 3;
-  return in(first, 0xF0, 0xF4) ? 4 : 0;
-}
-
-/// The range of the second byte depends on the first: it excludes overlong forms (E0, F0),
-/// surrogates (ED) and what lies above U+10FFFF (F4).
-bool second_byte_fits(std::uint8_t first, std::uint8_t second) {
-  if (first == 0xE0) return in(second, 0xA0, 0xBF);
-  if (first == 0xED) return in(second, 0x80, 0x9F);
-  if (first == 0xF0) return in(second, 0x90, 0xBF);
-  if (first == 0xF4) return in(second, 0x80, 0x8F);
-  return in(second, 0x80, 0xBF);
-}
-
-struct Part {
-  std::size_t size;    ///< bytes of the sequence that are there
-  std::size_t length;  ///< of the whole sequence; 0: none begins here
-};
-
-Part part_at_start(std::string_view text) {
-  const auto byte = [&text](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
-  const std::size_t length = length_after(byte(0));
-  const std::size_t most = std::min(length, text.size());
-  std::size_t size = std::min<std::size_t>(most, 1);
-  if (most > 1 && second_byte_fits(byte(0), byte(1))) size = 2;
-  while (size > 1 && size < most && in(byte(size), 0x80, 0xBF)) ++size;
-  return {size, length};
+/// Returns whether further bytes can complete `start` to one character. Some first bytes allow only
+/// low second bytes, and others only high ones.
+bool can_be_completed(std::string_view start) {
+  return std::ranges::any_of(std::array{'\x80', '\xBF'}, [start](char filler) {
+    std::string bytes{start};
+    bytes.resize(longest_utf8_sequence, filler);
+    return utf8_sequence_size(bytes) > start.size();
+  });
 }
 
 }  // namespace
 
+std::string utf8_of(char32_t code) {
+  const auto point = static_cast<utf8proc_int32_t>(code);
+  if (!utf8proc_codepoint_valid(point)) return "\uFFFD";
+  std::array<utf8proc_uint8_t, longest_utf8_sequence> bytes{};
+  return {bytes.begin(), bytes.begin() + utf8proc_encode_char(point, bytes.data())};
+}
+
 std::size_t utf8_sequence_size(std::string_view text) {
-  if (text.empty()) return 0;
-  const Part part = part_at_start(text);
-  return part.size == part.length ? part.size : 0;
+  utf8proc_int32_t code = 0;
+  const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
+  const utf8proc_ssize_t size = utf8proc_iterate(bytes, std::ssize(text), &code);
+  return size < 0 ? 0 : static_cast<std::size_t>(size);
 }
 
 std::size_t ill_formed_utf8_size(std::string_view text) {
-  return std::max<std::size_t>(1, part_at_start(text).size);
+  std::size_t size = 1;
+  while (size < text.size() && can_be_completed(text.substr(0, size + 1))) ++size;
+  return size;
 }
 
 std::size_t valid_utf8_prefix(std::string_view text) {
-  constexpr std::uint64_t high_bits = 0x8080808080808080u;
   std::size_t at = 0;
-  while (at < text.size()) {
-    std::uint64_t block = high_bits;
-    if (text.size() - at >= sizeof block) std::memcpy(&block, text.data() + at, sizeof block);
-    if ((block & high_bits) == 0) {
-      at += sizeof block;
-      continue;
-    }
+  while (true) {
+    at += ascii_prefix(text.substr(at));
     const std::size_t size = utf8_sequence_size(text.substr(at));
-    if (size == 0) break;
+    if (size == 0) return at;
     at += size;
   }
-  return at;
 }
 
 std::size_t unfinished_utf8_suffix(std::string_view text) {
-  for (std::size_t size = 1; size <= 3 && size <= text.size(); ++size) {
-    const std::string_view suffix = text.substr(text.size() - size);
-    if (in(static_cast<std::uint8_t>(suffix[0]), 0x80, 0xBF)) continue;  // look further back
-    const Part part = part_at_start(suffix);
-    return part.length > size && part.size == size ? size : 0;
-  }
-  return 0;
+  if (text.empty()) return 0;
+  const std::string_view end =
+      text.substr(text.size() - std::min(text.size(), longest_utf8_sequence));
+  const std::string_view last = end.substr(character_start(end, end.size() - 1));
+  return can_be_completed(last) ? last.size() : 0;
 }
 
 Utf8Text replace_invalid_utf8(std::string_view bytes) {

@@ -46,7 +46,8 @@ Result<std::vector<Notice>> read_example_file(const std::string& path,
                                               const notes::ReadOptions& of_notes,
                                               task::TaskConfig& task) {
   using notes::ReadOptions;
-  ReadOptions reading{.empty_annotations = "keep",
+  ReadOptions reading{.encoding = of_notes.encoding,
+                      .empty_annotations = "keep",
                       .kinds = of_notes.kinds,
                       .needs_patients = false,
                       .is_verbatim = true};

@@ -1,7 +1,12 @@
 #include "app/settings/config_text.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "base/file.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "task/notes/reading/encoding.hpp"
 
 namespace hippocrypt::app {
@@ -44,21 +49,14 @@ const char* const backslash_advice =
     "place of each backslash";
 
 Result<std::string> read_config_text(const std::filesystem::path& path, std::size_t limit_bytes) {
-  HIPPOCRYPT_TRY(std::string bytes, read_text_file(path, limit_bytes));
-  notes::Encoding encoding = notes::encoding_of_start(bytes);
-  if (encoding == notes::Encoding::utf8) {
-    notes::EncodingGuess guess;
-    guess.add(bytes);
-    encoding = guess.result();
-  }
-  if (encoding == notes::Encoding::utf8) return bytes;
-  HIPPOCRYPT_TRY(notes::Decoder decoder, notes::Decoder::create(encoding));
-  std::string text;
-  decoder.add(bytes, text);
-  decoder.finish(text);
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  if (text.starts_with(byte_order_mark)) text.erase(0, byte_order_mark.size());
-  return text;
+  HIPPOCRYPT_TRY(const std::string bytes, read_text_file(path, limit_bytes));
+  HIPPOCRYPT_TRY(std::string text, notes::decode_bytes(bytes, "UTF-8"));
+  const std::size_t valid = std::min(valid_utf8_prefix(text), text.find('\0'));
+  if (valid == text.size()) return text;
+  const auto line = 1 + std::ranges::count(text.substr(0, valid), '\n');
+  return Error{
+      Errc::invalid_config,
+      fmt::format("{}:{}: the text is not UTF-8; save the file as UTF-8", path.string(), line)};
 }
 
 std::string explain_toml_error(std::string_view text, std::size_t number,

@@ -9,7 +9,7 @@
 
 namespace hippocrypt::app {
 
-/// As UTF-8, also where an editor of Windows has saved UTF-16 or Windows-1252. Errors: those of
+/// Reads UTF-8, or the encoding that a byte order mark declares. Errors: invalid_config; those of
 /// read_text_file.
 Result<std::string> read_config_text(const std::filesystem::path& path, std::size_t limit_bytes);
 

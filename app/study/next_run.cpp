@@ -44,7 +44,8 @@ Result<std::vector<std::string>> label_settings(const federation::FederationConf
       settings.push_back(list_setting("task.label_names", task.label_names));
   }
   for (const std::string& file : additions.name_tables) {
-    HIPPOCRYPT_TRY(const auto notices, task::add_names_of_file(file, task, true));
+    HIPPOCRYPT_TRY(const auto notices,
+                   task::add_names_of_file(file, additions.encoding, task, true));
     std::ranges::for_each(notices, note);
   }
   if (!additions.name_tables.empty()) settings.push_back(list_setting("task.names", *task.names));

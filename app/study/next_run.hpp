@@ -12,6 +12,7 @@ namespace hippocrypt::app {
 
 struct LabelAdditions {
   std::vector<std::string> labels, name_tables;
+  std::string encoding = {};  ///< of the tables that are not UTF-8
 };
 
 /// Returns `overrides`, completed with the settings that add labels and names to the study's, and

@@ -24,6 +24,7 @@
 #include "model/files/open_weights.hpp"
 #include "model/inference/json_schema.hpp"
 #include "task/notes/origin_marks.hpp"
+#include "task/notes/reading/text_file.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -48,16 +49,23 @@ struct GenerateFlags {
   bool is_chatting() const { return chat || !message.empty(); }
 };
 
+Result<std::string> read_user_text(const std::string& path, const GenerateFlags& flags) {
+  HIPPOCRYPT_TRY(const std::string bytes, read_text_file(path, model::max_text_bytes));
+  Result<std::string> text = notes::decode_part(bytes, {}, notes::decoding_of(flags.table.reading));
+  if (!text) return text.error().with_detail(path + ": " + text.error().detail);
+  return text;
+}
+
 /// Returns the flags with the contents of the files that they name.
 Result<GenerateFlags> with_files_read(GenerateFlags flags) {
   if (!flags.conversation.empty()) {
-    HIPPOCRYPT_TRY(const auto text, read_text_file(flags.conversation, model::max_text_bytes));
+    HIPPOCRYPT_TRY(const auto text, read_user_text(flags.conversation, flags));
     HIPPOCRYPT_TRY(flags.start.history, read_messages(text, flags.conversation));
     flags.message = std::move(flags.start.history.back().content);
     flags.start.history.pop_back();
   }
   if (!flags.prompt_file.empty()) {
-    HIPPOCRYPT_TRY(flags.prompt, read_text_file(flags.prompt_file, model::max_text_bytes));
+    HIPPOCRYPT_TRY(flags.prompt, read_user_text(flags.prompt_file, flags));
   }
   if (!flags.request.schema_file.empty() && flags.table.input.empty()) {
     HIPPOCRYPT_TRY(flags.options.json_schema, model::read_schema_file(flags.request.schema_file));
@@ -262,7 +270,8 @@ void add_answer_table_flags(CLI::App& command, GenerateFlags& flags, CLI::Option
   add_note_flags(command, flags.table.reading);
   const std::vector<CLI::Option*> all = command.get_options();
   for (CLI::Option* option : std::span{all}.subspan(others)) {
-    if (option->get_name() != "--markup") option->needs(notes);
+    const std::string name = option->get_name();
+    if (name != "--markup" && name != "--encoding") option->needs(notes);
   }
 }
 

@@ -68,7 +68,7 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
       {"format", to_string(report.format)},
       {"container", name(report.container)},
       {"separator", report.separator == '\0' ? std::string{} : std::string{report.separator}},
-      {"encoding", to_string(report.encoding)},
+      {"encoding", report.encoding},
       {"fields",
        {{"text", name(report.fields.text)},
         {"patient", name(report.fields.patient)},

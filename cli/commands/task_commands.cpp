@@ -31,13 +31,14 @@ void add_classification_flags(CLI::App& command, task::TaskConfig& flags) {
       ->check(positive_number());
 }
 
-void add_term_flags(CLI::App& command, std::vector<std::string>& lists,
-                    std::vector<std::string>& skipped, const char* purpose) {
+void add_term_flags(CLI::App& command, ModelOptions& options, const char* purpose) {
   const std::string help =
       fmt::format("{}: a terminology, or one term on each line; repeatable", purpose);
-  add_repeatable(command, "--terms", lists, help.c_str())->type_name("[KIND=]PATH");
-  add_repeatable(command, "--skip-term", skipped, "Term to leave out of the list; repeatable")
+  add_repeatable(command, "--terms", options.terms, help.c_str())->type_name("[KIND=]PATH");
+  add_repeatable(command, "--skip-term", options.skipped_terms,
+                 "Term to leave out of the list; repeatable")
       ->type_name("TERM");
+  add_encoding_flag(command, options.encoding);
 }
 
 void add_eval_extraction(CLI::App& eval, int& exit_code) {
@@ -96,7 +97,7 @@ void add_eval_assertion(CLI::App& eval, int& exit_code) {
 
 void add_eval_generation(CLI::App& eval, int& exit_code) {
   CLI::App& command = *eval.add_subcommand(
-      "generation", "Measure written answers: ROUGE, content and findings beside baselines");
+      "generation", "Measure written answers: exact matches, F1 of items or ROUGE, and findings");
   EvaluationOptions& options = add_task_eval_flags(command, exit_code);
   options.request.flags.type = command.get_name();
   add_answer_flags(command, options.request.flags);
@@ -105,12 +106,13 @@ void add_eval_generation(CLI::App& eval, int& exit_code) {
       .add_option("--max-tokens", options.request.flags.max_answer_tokens,
                   "Maximum number of tokens of an answer; default: the adapter's, or 256")
       ->check(positive_number());
-  add_term_flags(command, options.model.terms, options.model.skipped_terms,
+  add_term_flags(command, options.model,
                  "List of findings that are counted as right, missed, negated or invented");
   command.get_option("--skip-term")->needs("--terms");
   add_note_flags(command, options.reading);
   command.footer(
-      "ROUGE counts the words that an answer shares with its reference, not whether it is true.\n"
+      "Codes, lists and JSON are scored by their whole items. Prose is scored by ROUGE, which\n"
+      "counts the words that an answer shares with its reference, not whether it is true.\n"
       "Examples:\n"
       "  hippocrypt eval generation --run summaries\n"
       "  hippocrypt eval generation --run impressions --terms findings.txt\n"
@@ -144,8 +146,7 @@ void add_assertion_flag(CLI::App& command, std::string& run) {
 }
 
 void add_mention_flags(CLI::App& command, ModelOptions& options) {
-  add_term_flags(command, options.terms, options.skipped_terms,
-                 "List whose terms are found, with or without a model");
+  add_term_flags(command, options, "List whose terms are found, with or without a model");
   add_assertion_flag(command, options.assertion);
   add_repeatable(command, "--link", options.links,
                  "FROM:TO, as in dose:drug, links each mention of the kind FROM to the nearest "

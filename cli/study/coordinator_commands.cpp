@@ -21,6 +21,7 @@
 #include "base/text_table.hpp"
 #include "cli/commands/draft_flags.hpp"
 #include "cli/study/study_commands.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "privacy/statement/wording.hpp"
@@ -150,7 +151,7 @@ Status run_study_update(const CoordinatorFlags& flags) {
   if (!flags.run.empty()) given.push_back("run.name=" + toml_string(flags.run));
   if (!study.epsilon.empty()) given.push_back("privacy.epsilon=" + study.epsilon);
   if (!study.cohorts.empty()) given.push_back(list_setting("privacy.cohorts", study.cohorts));
-  const LabelAdditions additions{study.task.labels, study.name_tables};
+  const LabelAdditions additions{study.task.labels, study.name_tables, study.fields.encoding};
   HIPPOCRYPT_TRY(const auto settings,
                  next_run_settings(flags.folder, std::move(given), additions, print_notice));
   HIPPOCRYPT_TRY(const Invited invited,
@@ -251,6 +252,7 @@ void add_study_create(CLI::App& study, int& exit_code) {
   add_defaulted(command, "--days", flags.study.days, "Validity of the authority in days")
       ->check(CLI::Range(1U, net::max_life_days));
   add_draft_flags(command, flags.study);
+  add_encoding_flag(command, flags.study.fields.encoding);
 }
 
 void add_study_update(CLI::App& study, int& exit_code) {
@@ -273,6 +275,7 @@ void add_study_update(CLI::App& study, int& exit_code) {
       .add_option("--names", flags.study.name_tables,
                   "Table or terminology with names to add to those of the labels; repeatable")
       ->type_name("FILE");
+  add_encoding_flag(command, flags.study.fields.encoding);
   add_repeatable(command, "--set", flags.study.settings,
                  "Setting to change, such as privacy.epsilon=4; repeatable");
 }

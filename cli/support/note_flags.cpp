@@ -10,8 +10,13 @@ namespace hippocrypt::cli {
 
 void add_note_flags(CLI::App& command, notes::ReadOptions& options) {
   for (const notes::OptionRow& row : notes::option_rows()) {
-    const bool is_taken = command.get_option_no_throw("--" + row.flag()) != nullptr;
-    const std::string name = (is_taken ? "--notes-" : "--") + row.flag();
+    CLI::Option* const taken = command.get_option_no_throw("--" + row.flag());
+    if (taken != nullptr && row.word == &notes::ReadOptions::encoding) {
+      taken->each([&options](const std::string& name) { options.encoding = name; });
+      taken->group(note_flags_heading);
+      continue;
+    }
+    const std::string name = (taken != nullptr ? "--notes-" : "--") + row.flag();
     const std::string help = std::string{row.help} +
                              (row.list != nullptr || row.joins_with_commas ? "; repeatable" : "");
     CLI::Option* option =
@@ -26,6 +31,12 @@ void add_note_flags(CLI::App& command, notes::ReadOptions& options) {
       option->check(CLI::IsMember(row.choices));
     }
   }
+}
+
+void add_encoding_flag(CLI::App& command, std::string& encoding) {
+  const auto row = std::ranges::find(notes::option_rows(), &notes::ReadOptions::encoding,
+                                     &notes::OptionRow::word);
+  command.add_option("--encoding", encoding, row->help)->type_name(row->value_name);
 }
 
 Error with_renamed_flag(Error error, std::string_view flag) {

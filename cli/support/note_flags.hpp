@@ -13,6 +13,10 @@ namespace hippocrypt::cli {
 /// name already, as --text may, the reading option is called --notes-text.
 void add_note_flags(CLI::App& command, notes::ReadOptions& options);
 
+/// Adds --encoding for other files than notes, such as lists of terms. If add_note_flags follows,
+/// the flag serves both.
+void add_encoding_flag(CLI::App& command, std::string& encoding);
+
 /// Returns a reader's error for such a command, with "--notes-text" in place of the `flag` "text".
 Error with_renamed_flag(Error error, std::string_view flag);
 

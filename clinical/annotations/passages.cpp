@@ -215,7 +215,6 @@ Status read_pubtator_notes(TextFile& file, NoteSource& source) {
     HIPPOCRYPT_TRY_VOID(source.at(lines.number(), add_pubtator_line(line, document, source)));
   }
   source.report.lines += lines.number();
-  source.add(lines.repairs());
   return {};
 }
 

@@ -126,7 +126,8 @@ Status read_labels_of_tables(DraftOptions& options) {
   if (!given.labels.empty()) return {};
   options.task.fields = given.fields;
   for (const std::string& file : options.name_tables)
-    HIPPOCRYPT_TRY_VOID(task::add_labels_of_file(file, options.task, options.publishes_task()));
+    HIPPOCRYPT_TRY_VOID(task::add_labels_of_file(file, options.fields.encoding, options.task,
+                                                 options.publishes_task()));
   return {};
 }
 
@@ -176,7 +177,8 @@ Status read_label_names(DraftOptions& options, const Dialogue& user) {
   }
   for (const std::string& file : options.name_tables) {
     HIPPOCRYPT_TRY(const auto notices,
-                   task::add_names_of_file(file, options.task, options.publishes_task()));
+                   task::add_names_of_file(file, options.fields.encoding, options.task,
+                                           options.publishes_task()));
     user.note_all(notices);
   }
   return {};

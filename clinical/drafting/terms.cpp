@@ -20,8 +20,10 @@ Result<std::shared_ptr<const task::TermList>> add_listed_terms(const DraftOption
                  "--terms trains an encoder for extraction; give a model such as "
                  "sentence-transformers/all-MiniLM-L6-v2, and no other task"};
   }
-  const ModelOptions lookup{
-      .on_notice = note, .terms = options.term_lists, .skipped_terms = options.skipped_terms};
+  const ModelOptions lookup{.on_notice = note,
+                            .terms = options.term_lists,
+                            .skipped_terms = options.skipped_terms,
+                            .encoding = options.fields.encoding};
   HIPPOCRYPT_TRY(const TermLists lists, open_term_lists(lookup, given, options.publishes_task()));
   if (lists.is_drawn_from_notes && !may_be_drawn) {
     return Error{Errc::invalid_config,

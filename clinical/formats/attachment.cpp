@@ -9,8 +9,9 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "clinical/formats/cda_document.hpp"
+#include "clinical/formats/health_export.hpp"
 #include "task/notes/note_line.hpp"
-#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/clinical_readers.hpp"
 #include "task/notes/reading/markup.hpp"
 #include "task/notes/reading/sources.hpp"
 #include "task/notes/reading/xml_reader.hpp"
@@ -56,7 +57,8 @@ AttachmentKind kind_of_attachment(std::string_view type, std::string_view bytes)
   if (media_type_has(type, "xml") || xml_root_name(start) == "ClinicalDocument") {
     return AttachmentKind::cda;
   }
-  const bool is_wide = encoding_of_start(bytes.substr(0, 4096)) != Encoding::utf8 ||
+  const bool is_wide = marked_encoding(bytes).starts_with("UTF-16") ||
+                       !unmarked_utf16(bytes).empty() ||
                        charset_of_media_type(type).starts_with("utf-16");
   if (is_wide && type.starts_with("text")) return AttachmentKind::plain;
   // Some systems end a text with a zero byte.
@@ -68,32 +70,23 @@ Result<std::string> text_of_attachment(AttachmentKind kind, std::string_view cha
                                        std::string_view bytes, NoteSource& source) {
   const bool converts = source.options().markup != "keep";
   if (kind == AttachmentKind::rtf && converts) return rtf_to_text(bytes);
-  if (kind == AttachmentKind::html && converts && charset.empty() &&
-      encoding_of_start(bytes.substr(0, 4096)) == Encoding::utf8) {
-    return html_to_text(bytes);
-  }
-  HIPPOCRYPT_TRY(std::string text, to_utf8(bytes, charset));
-  count_lost_characters(bytes, text, source);
+  HIPPOCRYPT_TRY(std::string text, decode_embedded(bytes, charset, source));
   text.erase(text.find_last_not_of('\0') + 1);
   if (kind == AttachmentKind::html && converts) return html_to_text(text);
   return text;
 }
 
 /// Returns the narrative or the embedded text of a CDA document.
-Attachment read_cda_attachment(const std::string& type, std::string bytes, NoteSource& source) {
+Attachment read_cda_attachment(const std::string& type, std::string_view bytes,
+                               NoteSource& source) {
+  const auto text = decode_embedded(bytes, declared_encoding(bytes), source);
+  if (!text) return {AttachmentKind::unreadable, text.error().detail};
   std::size_t line = 0;
-  Result<CdaDocument> document = parse_cda(std::move(bytes), line);
+  Result<CdaDocument> document = parse_cda(*text, line);
   if (!document && document.error().code == Errc::mismatch) return {AttachmentKind::other, type};
   if (!document) return {AttachmentKind::unreadable, document.error().detail};
   if (!document->body) return {AttachmentKind::cda, std::move(document->narrative)};
   return read_cda_body(*document->body, source);
-}
-
-std::size_t count_replacement_characters(std::string_view text) {
-  constexpr std::string_view mark = "\xEF\xBF\xBD";
-  std::size_t count = 0;
-  for (std::size_t at = text.find(mark); at != text.npos; at = text.find(mark, at + 1)) ++count;
-  return count;
 }
 
 }  // namespace
@@ -108,13 +101,13 @@ bool may_hold_text(std::string_view media_type) {
                              [&type](const char* word) { return media_type_has(type, word); });
 }
 
-Attachment read_attachment(std::string_view media_type, std::string bytes, NoteSource& source,
+Attachment read_attachment(std::string_view media_type, std::string_view bytes, NoteSource& source,
                            bool reads_cda) {
   const std::string type = lower(after_spaces(media_type));
   const AttachmentKind kind = kind_of_attachment(type, bytes);
   if (kind > AttachmentKind::cda) return {kind, type};
   if (kind == AttachmentKind::cda && !reads_cda) return {AttachmentKind::other, type};
-  if (kind == AttachmentKind::cda) return read_cda_attachment(type, std::move(bytes), source);
+  if (kind == AttachmentKind::cda) return read_cda_attachment(type, bytes, source);
   auto text = text_of_attachment(kind, charset_of_media_type(type), bytes, source);
   if (!text) return {AttachmentKind::unreadable, text.error().detail};
   return {kind, std::move(text).value()};
@@ -125,7 +118,7 @@ Attachment read_base64_attachment(std::string_view media_type, std::string_view 
   if (!may_hold_text(media_type)) return read_attachment(media_type, {}, source);
   std::optional<std::string> bytes = decode_base64(encoded);
   if (!bytes) return {AttachmentKind::unreadable, "the data is not base64"};
-  return read_attachment(media_type, *std::move(bytes), source, reads_cda);
+  return read_attachment(media_type, *bytes, source, reads_cda);
 }
 
 void report_attachment(const Attachment& attachment, std::string_view document,
@@ -166,11 +159,12 @@ std::string choose_rendering(std::vector<Attachment> attachments, std::string_vi
   return text;
 }
 
-void count_lost_characters(std::string_view bytes, std::string_view text, NoteSource& source) {
-  const std::size_t after = count_replacement_characters(text);
-  if (after == 0) return;
-  const std::size_t before = count_replacement_characters(bytes);
-  if (after > before) source.add(Repairs{1, after - before});
+Result<std::string> decode_embedded(std::string_view bytes, std::string_view charset,
+                                    NoteSource& source) {
+  Result<std::string> text = decode_part(bytes, charset, decoding_of(source.options()));
+  if (!text && text.error().code == Errc::malformed)
+    source.clinical->health_export().wrong_encoding = text.error();
+  return text;
 }
 
 }  // namespace hippocrypt::notes

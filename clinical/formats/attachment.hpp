@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "hippocrypt/result.hpp"
+
 namespace hippocrypt::notes {
 
 class NoteSource;
@@ -30,7 +32,7 @@ bool may_hold_text(std::string_view media_type);
 /// Returns the text of `bytes`, by their media type ("text/plain; charset=utf-8") and their start.
 /// RTF and HTML are converted unless the options keep markup. `reads_cda` is false for the body of
 /// a CDA document, so that documents cannot nest.
-Attachment read_attachment(std::string_view media_type, std::string bytes, NoteSource& source,
+Attachment read_attachment(std::string_view media_type, std::string_view bytes, NoteSource& source,
                            bool reads_cda = true);
 /// Does the same for bytes in base64.
 Attachment read_base64_attachment(std::string_view media_type, std::string_view encoded,
@@ -47,7 +49,9 @@ inline void append_line(std::string& text, std::string_view line, std::string_vi
   text.append(text.empty() || line.empty() ? "" : gap).append(line);
 }
 
-/// Counts the characters that decoding `bytes` to `text` has lost.
-void count_lost_characters(std::string_view bytes, std::string_view text, NoteSource& source);
+/// Decodes as decode_part does. Bytes that do not have their encoding also refuse the export, when
+/// their document is added to it.
+Result<std::string> decode_embedded(std::string_view bytes, std::string_view charset,
+                                    NoteSource& source);
 
 }  // namespace hippocrypt::notes

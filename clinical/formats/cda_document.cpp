@@ -5,10 +5,7 @@
 #include <initializer_list>
 
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "task/notes/note_line.hpp"
-#include "task/notes/reading/charset.hpp"
-#include "task/notes/reading/encoding.hpp"
 #include "task/notes/reading/xml_reader.hpp"
 
 namespace hippocrypt::notes {
@@ -219,35 +216,16 @@ class CdaHandler final : public XmlHandler {
   bool has_text_ = false, is_replacement_ = false;
 };
 
-/// Returns the charset of a document, or "" if it is UTF-8 or must be guessed.
-std::string charset_of_xml(std::string_view bytes) {
-  const Encoding wide = encoding_of_start(bytes.substr(0, 4096));
-  if (wide != Encoding::utf8) return wide == Encoding::utf16_le ? "UTF-16LE" : "UTF-16BE";
-  bytes = after_spaces(bytes);
-  if (!bytes.starts_with("<?xml")) return {};
-  bytes = bytes.substr(0, bytes.find("?>"));
-  const std::size_t quote = bytes.find_first_of("\"'", bytes.find("encoding"));
-  if (quote == bytes.npos) return {};
-  bytes.remove_prefix(quote + 1);
-  const std::string name = lower(bytes.substr(0, bytes.find_first_of("\"'")));
-  // Programs that hold XML in a string often declare UTF-16 and then save other bytes.
-  return name.starts_with("utf") ? std::string{} : name;
-}
-
 }  // namespace
 
-Result<CdaDocument> parse_cda(std::string bytes, std::size_t& line) {
-  const std::string charset = charset_of_xml(bytes);
-  if (!charset.empty() || valid_utf8_prefix(bytes) < bytes.size()) {
-    HIPPOCRYPT_TRY(bytes, to_utf8(bytes, charset));
-  }
-  const std::string_view xml = after_spaces(bytes);
+Result<CdaDocument> parse_cda(const std::string& text, std::size_t& line) {
+  const std::string_view xml = after_spaces(text);
   CdaHandler handler;
   XmlReader reader{handler, true};
   Status status = reader.add(xml);
   if (status) status = reader.finish();
   if (status) return handler.take();
-  line = reader.line() + static_cast<std::size_t>(std::count(bytes.c_str(), xml.data(), '\n'));
+  line = reader.line() + static_cast<std::size_t>(std::count(text.c_str(), xml.data(), '\n'));
   return status.error();
 }
 

@@ -29,9 +29,9 @@ struct CdaDocument {
   std::optional<CdaBody> body = {};
 };
 
-/// Reads a document, or a section by itself, in the encoding that it declares. `line` receives
-/// the line of an error. Errors: mismatch (other XML), those of XmlReader and to_utf8.
-Result<CdaDocument> parse_cda(std::string bytes, std::size_t& line);
+/// Reads a document in UTF-8, or a section by itself. `line` receives the line of an error.
+/// Errors: mismatch (other XML), those of XmlReader.
+Result<CdaDocument> parse_cda(const std::string& text, std::size_t& line);
 
 /// Returns the content of a nonXMLBody.
 Attachment read_cda_body(const CdaBody& body, NoteSource& source);

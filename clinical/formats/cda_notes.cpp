@@ -75,8 +75,7 @@ bool begins_cda(std::string_view start) {
 }
 
 Status read_cda_notes(TextFile& file, NoteSource& source) {
-  // A byte order mark overrides the declaration of a document that has been decoded.
-  std::string bytes = file.is_decoded() ? "\xEF\xBB\xBF" : "";
+  std::string bytes;
   for (bool is_more = true; is_more;) {
     HIPPOCRYPT_TRY(is_more, file.read_piece(bytes));
     if (bytes.size() <= max_attachment_bytes) continue;
@@ -86,8 +85,14 @@ Status read_cda_notes(TextFile& file, NoteSource& source) {
                                      max_attachment_bytes)});
   }
   source.report.lines += static_cast<std::size_t>(std::ranges::count(bytes, '\n'));
+  if (const std::string declared = declared_encoding(bytes);
+      !file.is_decoded() && !declared.empty()) {
+    Result<std::string> text = decode_part(bytes, declared, decoding_of(source.options()));
+    if (!text) return source.at(0, text.error());
+    bytes = *std::move(text);
+  }
   std::size_t line = 0;
-  Result<CdaDocument> document = parse_cda(std::move(bytes), line);
+  Result<CdaDocument> document = parse_cda(bytes, line);
   if (!document) {
     const Error& error = document.error();
     return source.at(line,

@@ -4,11 +4,9 @@
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "clinical/formats/fhir_patients.hpp"
 #include "clinical/formats/health_export.hpp"
 #include "task/notes/note_line.hpp"
-#include "task/notes/reading/charset.hpp"
 #include "task/notes/reading/clinical_readers.hpp"
 #include "task/notes/reading/xml_reader.hpp"
 #include "task/notes/words.hpp"
@@ -216,9 +214,6 @@ class FhirReader {
     FhirContent content{resource.type + '/' + resource.id, std::move(resource.conclusion)};
     auto& [name, text, attachments, links, results] = content;
     if (!has_first_rules_) append_line(text, resource.result_text());
-    if (valid_utf8_prefix(text) < text.size()) {
-      HIPPOCRYPT_TRY(text, to_utf8(text, ""));
-    }
     for (const FhirAttachment& attachment : resource.attachments) {
       if (attachments.emplace_back(decode(attachment)).kind != Attachment::Kind::linked) continue;
       links.push_back(name_of_reference({attachment.url}, "Binary", place));
@@ -277,7 +272,7 @@ bool begins_fhir(std::string_view start) {
 }
 
 Status read_fhir_manifest(const InputFile& input, NoteSource& source) {
-  HIPPOCRYPT_TRY(TextFile file, TextFile::open(input));
+  HIPPOCRYPT_TRY(TextFile file, TextFile::open(input, decoding_of(source.options())));
   JsonCursor json{[&file](std::string& piece) { return file.read_piece(piece); }};
   auto& extent = source.clinical->health_export().extent;
   json.members([&](std::string_view key) {

@@ -74,6 +74,7 @@ HealthExport& HealthExport::begin_file(NoteSource& source) {
 }
 
 Status HealthExport::add(HealthDocument document, FhirContent content) {
+  if (wrong_encoding) return *wrong_encoding;
   if (documents_.size() == max_notes) {
     return Error{Errc::limit_exceeded,
                  fmt::format("more than {} documents and results; split the export", max_notes)};

@@ -29,13 +29,15 @@ class HealthExport {
   /// Returns the export of a source and tells it that the current file begins.
   static HealthExport& begin_file(NoteSource& source);
 
-  /// Adds a record, whose text may lie in other resources. Errors: limit_exceeded (max_notes).
+  /// Adds a record, whose text may lie in other resources. Errors: limit_exceeded (max_notes),
+  /// and `wrong_encoding`.
   Status add(HealthDocument document, FhirContent content = {});
 
   /// Errors: invalid_config (a doubt about the patient), limit_exceeded, those of add_note.
   Status hand_over(NoteSource& source);
 
   PatientIndex patients;
+  std::optional<Error> wrong_encoding;   ///< of an attachment, or of the escapes in a field
   std::vector<std::uint32_t> scopes{0};  ///< the parent of each Bundle and each container
   /// By page, resource type and so on: how many the export announces, and how many it holds.
   std::map<std::string, std::pair<std::size_t, std::size_t>> extent;

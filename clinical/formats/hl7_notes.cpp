@@ -9,7 +9,6 @@
 #include "clinical/formats/attachment.hpp"
 #include "clinical/formats/health_export.hpp"
 #include "clinical/formats/hl7_report.hpp"
-#include "task/notes/reading/charset.hpp"
 #include "task/notes/reading/clinical_readers.hpp"
 #include "task/notes/reading/xml_reader.hpp"
 #include "task/notes/words.hpp"
@@ -64,7 +63,7 @@ struct Hl7Order {
 class Hl7Reader {
  public:
   Hl7Reader(TextFile& file, NoteSource& source)
-      : segments_{file}, source_{source}, held_{HealthExport::begin_file(source)} {}
+      : segments_{file, source}, source_{source}, held_{HealthExport::begin_file(source)} {}
 
   Status read() {
     for (bool is_more = true; is_more;) {
@@ -131,8 +130,7 @@ class Hl7Reader {
     }
     // Programs that store messages as UTF-8 leave MSH-18 as it was.
     if (syntax().charset.starts_with("8859") && valid_utf8_prefix(bytes) == bytes.size()) return {};
-    HIPPOCRYPT_TRY(decoded_, to_utf8(bytes, syntax().charset));
-    count_lost_characters(bytes, decoded_, source_);
+    HIPPOCRYPT_TRY(decoded_, decode_part(bytes, syntax().charset, decoding_of(source_.options())));
     segment_ = decoded_;
     return {};
   }

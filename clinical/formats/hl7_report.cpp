@@ -144,7 +144,7 @@ void Hl7ReportText::end_data() {
       return add_attachment({Attachment::Kind::unreadable, "the data is not hexadecimal"});
     data.assign(bytes->begin(), bytes->end());
   }
-  add_attachment(read_attachment(media_type_, std::move(data), source_));
+  add_attachment(read_attachment(media_type_, data, source_));
 }
 
 void Hl7ReportText::add_data(std::string_view value, DocumentPart observation,

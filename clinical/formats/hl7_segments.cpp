@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "clinical/formats/attachment.hpp"
-#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -60,7 +60,7 @@ std::optional<std::string> hl7_escape(std::string_view code, const Hl7Syntax& sy
 /// Appends the bytes of hexadecimal escapes in a row, which may be one character together.
 void flush_hl7_bytes(std::string& bytes, const Hl7Syntax& syntax, std::string& text) {
   if (bytes.empty()) return;
-  const Result<std::string> decoded = to_utf8(bytes, syntax.charset);
+  const Result<std::string> decoded = decode_embedded(bytes, syntax.charset, *syntax.source);
   const std::string characters = decoded ? decoded.value() : replace_invalid_utf8(bytes).text;
   for (std::size_t i = 0; i < characters.size(); ++i) {
     if (characters.compare(i, 2, "\r\n") == 0 || characters[i] == '\0') continue;
@@ -164,7 +164,7 @@ void Hl7Segments::read_syntax() {
   // Some systems double the backslash.
   if (marks.size() > 4 && marks[2] == marks[3]) marks.erase(3, 1);
   marks.resize(4, segment_[3]);
-  syntax_ = {segment_[3], marks[0], marks[1], marks[2], marks[3]};
+  syntax_ = {segment_[3], marks[0], marks[1], marks[2], marks[3], {}, syntax_.source};
   const std::string_view names = hl7_part(segment_, syntax_.field, 17);
   const std::string name = upper(names.substr(names.starts_with(syntax_.repetition) ? 1 : 0));
   syntax_.charset = hl7_part(name, syntax_.repetition, 0);
@@ -172,6 +172,11 @@ void Hl7Segments::read_syntax() {
       name.ends_with("UTF-32")) {
     syntax_.charset.clear();
   }
+  // The named encoding holds for the whole file, as a short name could be UTF-8 by chance.
+  const ReadOptions& options = syntax_.source->options();
+  if (file_.encoding().empty() && !options.is_of_earlier_run &&
+      iconv_name_of(syntax_.charset).empty())
+    syntax_.charset = options.encoding;
 }
 
 Result<bool> Hl7Segments::next() {

@@ -8,10 +8,13 @@
 
 namespace hippocrypt::notes {
 
+class NoteSource;
+
 /// What the MSH segment of a message declares.
 struct Hl7Syntax {
   char field = '|', component = '^', repetition = '~', escape = '\\', subcomponent = '&';
   std::string charset = {};
+  NoteSource* source = nullptr;  ///< decodes hexadecimal escapes
 };
 
 /// Returns whether `line` begins as MSH, FHS and BHS do, with a list of delimiters.
@@ -30,7 +33,7 @@ std::string hl7_text(std::string_view field, const Hl7Syntax& syntax,
 /// ADD or broken by a line end.
 class Hl7Segments {
  public:
-  explicit Hl7Segments(TextFile& file) : file_{file} {}
+  Hl7Segments(TextFile& file, NoteSource& source) : file_{file}, syntax_{.source = &source} {}
 
   /// Reads the next segment; false if there is none. Errors: limit_exceeded, those of the file.
   Result<bool> next();

@@ -108,18 +108,12 @@ Status read_naaccr_rows(TextFile& file, NoteSource& source) {
                          "--label-file beside the notes"});
   }
   NaaccrHandler handler{source};
-  // A file in one line may be large, so it is repaired in pieces that end behind a tag.
-  Utf8Repairer repairer{file.encoding()};
-  std::string bytes;
   for (bool is_more = true, is_first = true; is_more; is_first = false) {
-    HIPPOCRYPT_TRY(is_more, file.read_piece(bytes));
-    if (is_first) handler.skip_leading_space(bytes);
-    const bool is_whole = !is_more || bytes.size() > max_note_line_bytes;
-    const std::size_t size = is_whole ? bytes.size() : bytes.rfind('>') + 1;
-    HIPPOCRYPT_TRY(const auto piece, repairer.repair(std::string_view{bytes}.substr(0, size)));
+    std::string piece;
+    HIPPOCRYPT_TRY(is_more, file.read_piece(piece));
+    if (is_first) handler.skip_leading_space(piece);
     const Status added = handler.reader.add(piece);
     HIPPOCRYPT_TRY_VOID(source.at(handler.line(), added));
-    bytes.erase(0, size);
   }
   const Status finished = handler.reader.finish();
   return source.at(handler.line(), finished);

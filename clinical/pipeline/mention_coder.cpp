@@ -71,7 +71,7 @@ Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
   HIPPOCRYPT_TRY(const CodeLimits limits, read_code_limits(options.code_limits, kinds));
   HIPPOCRYPT_TRY(auto terminology,
                  task::Terminology::open(options.codes, cache_folder_named("codes"),
-                                         kind_of_list.has_value()));
+                                         kind_of_list.has_value(), options.encoding));
   MentionCoder coder{std::move(terminology)};
   for (const std::string& warning : coder.terminology_.warnings()) {
     if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));

@@ -30,13 +30,13 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
                      TermLists& lists) {
   const bool has_kind = !is_there(named) && named.find('=') < named.find('/');
   const std::string given{has_kind ? cut_at(named, '=') : ""}, file{named};
-  ModelOptions own{.on_notice = options.on_notice, .codes = file};
+  ModelOptions own{.on_notice = options.on_notice, .codes = file, .encoding = options.encoding};
   if (file == options.codes) own.code_limits = options.code_limits;
   const std::string name = std::filesystem::path{file}.filename().string();
   std::string fallback = task.kinds.size() == 1 ? task.kinds[0] : name.substr(0, name.find('.'));
   if (!given.empty()) fallback = given;
   HIPPOCRYPT_TRY(const auto coder, MentionCoder::open(own, {}, given));
-  if (is_public) HIPPOCRYPT_TRY_VOID(task::check_table_is_public(file));
+  if (is_public) HIPPOCRYPT_TRY_VOID(task::check_table_is_public(file, options.encoding));
   std::set<std::string> kinds;
   Status status;
   coder.for_each_term(given, [&](const task::ListedTerm& one) {

@@ -117,9 +117,9 @@ struct ReviewJoin {
                              reviewed_notes_column, list_names(names))};
   }
 
-  Status read(const std::filesystem::path& path) {
+  Status read(const std::filesystem::path& path, const Decoding& decoding) {
     HIPPOCRYPT_TRY(InputFile input, InputFile::from_path(path));
-    HIPPOCRYPT_TRY(TextFile text, TextFile::open(std::move(input)));
+    HIPPOCRYPT_TRY(TextFile text, TextFile::open(std::move(input), decoding));
     const auto is_header = [](const LeadingRow& row) {
       return place_of_field(row.cells, reviewed_notes_column).has_value();
     };
@@ -180,7 +180,8 @@ Status ReviewedLabels::apply(const ReadOptions& options, NoteFile& file) const {
     if (!note.case_id.empty() && note.case_id != outside_every_case)
       join.by_case.emplace(case_key(note), i);
   }
-  for (const std::filesystem::path& path : tables) HIPPOCRYPT_TRY_VOID(join.read(path));
+  for (const std::filesystem::path& path : tables)
+    HIPPOCRYPT_TRY_VOID(join.read(path, decoding_of(options)));
   return {};
 }
 

@@ -20,7 +20,7 @@ std::string spelling_key(std::string_view spelling) {
 
 }  // namespace
 
-Result<ValueMap> ValueMap::read(const std::string& path) {
+Result<ValueMap> ValueMap::read(const std::string& path, const Decoding& decoding) {
   constexpr std::size_t most_bytes = std::size_t{16} << 20;
   if (!is_there(path)) {
     return Error{Errc::not_found, path +
@@ -28,7 +28,7 @@ Result<ValueMap> ValueMap::read(const std::string& path) {
                                       "plan` write a proposal to a missing value map"};
   }
   HIPPOCRYPT_TRY(const InputFile input, InputFile::from_path(path));
-  HIPPOCRYPT_TRY(TextFile file, TextFile::open(input, most_bytes));
+  HIPPOCRYPT_TRY(TextFile file, TextFile::open(input, decoding, most_bytes));
   const auto is_header = [](const LeadingRow& row) {
     return place_of_field(row.cells, "spelling") && place_of_field(row.cells, "value");
   };

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "task/notes/reading/encoding.hpp"
 
 namespace hippocrypt::notes {
 
@@ -21,7 +22,7 @@ class ValueMap {
  public:
   /// Reads the columns spelling, value and optionally field. Errors name the file: not_found,
   /// malformed (also if two rows disagree), those of for_each_table_row.
-  static Result<ValueMap> read(const std::string& path);
+  static Result<ValueMap> read(const std::string& path, const Decoding& decoding = {});
   /// Returns the CSV text of such a table.
   static std::string table_of(std::span<const ValueSpelling> rows);
 

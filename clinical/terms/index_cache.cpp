@@ -16,7 +16,7 @@ namespace hippocrypt::task {
 namespace {
 
 // This must change with the layout, and with how tables are read or terms are folded.
-constexpr std::string_view term_index_version = "hippocrypt terms 6";
+constexpr std::string_view term_index_version = "hippocrypt terms 7";
 constexpr std::size_t index_start = sizeof(Hash256);
 constexpr std::size_t max_index_bytes = std::size_t{32} << 30;
 
@@ -52,10 +52,10 @@ std::shared_ptr<const TermIndex> map_index(const std::filesystem::path& file,
 }
 
 Result<SharedBytes> build_index(const std::vector<std::filesystem::path>& files,
-                                std::string_view stamp, bool is_list) {
+                                std::string_view stamp, bool is_list, const std::string& encoding) {
   HIPPOCRYPT_TRY(const auto tables, open_term_files(files));
   IndexBuilder builder;
-  HIPPOCRYPT_TRY_VOID(read_term_tables(tables, builder, is_list));
+  HIPPOCRYPT_TRY_VOID(read_term_tables(tables, {encoding}, builder, is_list));
   Bytes bytes(index_start);
   builder.finish(bytes);
   std::ranges::copy(index_checksum(stamp, bytes), bytes.begin());
@@ -81,15 +81,15 @@ void prune_indexes(const std::filesystem::path& cache) {
 
 Result<std::shared_ptr<const TermIndex>> open_term_index(const std::filesystem::path& table,
                                                          const std::filesystem::path& cache,
-                                                         bool is_list,
+                                                         bool is_list, const std::string& encoding,
                                                          std::vector<std::string>& warnings) {
   HIPPOCRYPT_TRY(const auto files, find_term_files(table));
   const std::optional<std::string> stamp = stamp_of_tables(files);
   std::error_code failure;
-  const std::string place =
-      std::filesystem::canonical(files[0], failure).string() + (is_list ? "\nlist" : "");
+  const std::string place = std::filesystem::canonical(files[0], failure).string() +
+                            (is_list ? "\nlist\n" : "\n") + encoding;
   if (cache.empty() || !stamp || failure) {
-    HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, "", is_list));
+    HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, "", is_list, encoding));
     return TermIndex::parse(built, index_start);
   }
   const auto file = cache / (to_hex(sha256(as_bytes(place))).substr(0, 32) + ".terms");
@@ -97,7 +97,7 @@ Result<std::shared_ptr<const TermIndex>> open_term_index(const std::filesystem::
   // Of workers that start together, one builds the index and the others wait for it.
   const Result<FileLock> lock = FileLock::take(cache / "lock");
   if (auto index = map_index(file, *stamp)) return index;
-  HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, *stamp, is_list));
+  HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, *stamp, is_list, encoding));
   if (lock) prune_indexes(cache);
   const Status saved = lock ? write_file_atomically(file, *built) : Status{lock.error()};
   if (!saved) {

@@ -24,8 +24,9 @@ struct TableScan {
   std::string patient_column;
   notes::OriginMarks marks;
 
-  Status add_table(const notes::InputFile& input, const std::string& name) {
-    HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(input));
+  Status add_table(const notes::InputFile& input, const std::string& name,
+                   const std::string& encoding) {
+    HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(input, {encoding, true}));
     const auto is_header = [](const notes::LeadingRow& row) {
       return row.cells.size() > 1 && std::ranges::any_of(row.cells, is_patient_column);
     };
@@ -44,11 +45,12 @@ struct TableScan {
 
 }  // namespace
 
-Status check_table_is_public(const std::filesystem::path& path) {
+Status check_table_is_public(const std::filesystem::path& path, const std::string& encoding) {
   HIPPOCRYPT_TRY(const auto files, find_term_files(path));
   HIPPOCRYPT_TRY(const auto tables, open_term_files(files));
   TableScan scan;
-  for (const notes::InputFile& table : tables) std::ignore = scan.add_table(table, path.string());
+  for (const notes::InputFile& table : tables)
+    std::ignore = scan.add_table(table, path.string(), encoding);
   if (scan.marks.empty() && scan.patient_column.empty()) return {};
   const std::string evidence =
       scan.marks.empty() ? "names patients in its column '" + shown(scan.patient_column) + "'"

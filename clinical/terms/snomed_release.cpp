@@ -19,15 +19,15 @@ struct SnomedRow {
   std::string_view id, active, concept_id, type, term;
 };
 
-Result<notes::Repairs> for_each_snomed_row(const notes::InputFile& input,
-                                           const std::function<Status(const SnomedRow&)>& take) {
+Status for_each_snomed_row(const notes::InputFile& input, const notes::Decoding& decoding,
+                           const std::function<Status(const SnomedRow&)>& take) {
   const Error history{
       Errc::unsupported,
       "this RF2 file holds changes or earlier versions; give the release's Snapshot"};
   const std::string name = input.name().string(), plain = lower(input.name().filename().string());
   if (plain.find("_full") != plain.npos || plain.find("_delta") != plain.npos)
     return history.with_detail(name + ": " + history.detail);
-  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(input));
+  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(input, decoding));
   const auto is_header = [](const notes::LeadingRow& row) {
     return notes::place_of_field(row.cells, "active").has_value();
   };
@@ -95,15 +95,16 @@ bool begins_snomed_descriptions(std::string_view start) {
       [&header](const char* name) { return header.find(name) != header.npos; });
 }
 
-Status read_snomed_release(std::span<const notes::InputFile> files, IndexBuilder& builder) {
+Status read_snomed_release(std::span<const notes::InputFile> files, const notes::Decoding& decoding,
+                           IndexBuilder& builder) {
   SnomedReader reader{builder};
   const auto has_concepts = [](const notes::InputFile& file) {
     return is_snomed_file(file.name(), "concept");
   };
   for (const notes::InputFile& file : files) {
     if (!has_concepts(file)) continue;
-    HIPPOCRYPT_TRY_VOID(
-        for_each_snomed_row(file, [&](const SnomedRow& row) { return reader.take_concept(row); }));
+    HIPPOCRYPT_TRY_VOID(for_each_snomed_row(
+        file, decoding, [&](const SnomedRow& row) { return reader.take_concept(row); }));
   }
   if (std::ranges::none_of(files, has_concepts)) {
     builder.warn(
@@ -116,8 +117,7 @@ Status read_snomed_release(std::span<const notes::InputFile> files, IndexBuilder
     };
     for (const notes::InputFile& file : files) {
       if (has_concepts(file)) continue;
-      HIPPOCRYPT_TRY(const notes::Repairs repairs, for_each_snomed_row(file, take));
-      if (wants_full_names) warn_of_lost_characters(repairs, builder);
+      HIPPOCRYPT_TRY_VOID(for_each_snomed_row(file, decoding, take));
     }
   }
   return {};

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "clinical/terms/index_builder.hpp"
-#include "task/notes/reading/input_file.hpp"
+#include "task/notes/reading/text_file.hpp"
 
 namespace hippocrypt::task {
 
@@ -15,6 +15,7 @@ bool begins_snomed_descriptions(std::string_view start);
 
 // Takes files of descriptions, and any file of concepts. A concept's domain is its semantic tag.
 // Errors name the file: malformed, unsupported (a release that is no snapshot), limit_exceeded, io.
-Status read_snomed_release(std::span<const notes::InputFile> files, IndexBuilder& builder);
+Status read_snomed_release(std::span<const notes::InputFile> files, const notes::Decoding& decoding,
+                           IndexBuilder& builder);
 
 }  // namespace hippocrypt::task

@@ -50,8 +50,7 @@ std::vector<std::string_view> sample_lines(std::string_view start) {
   return lines;
 }
 
-Status for_each_line(notes::TextFile& file, IndexBuilder& builder,
-                     const std::function<Status(std::string_view)>& take) {
+Status for_each_line(notes::TextFile& file, const std::function<Status(std::string_view)>& take) {
   HIPPOCRYPT_TRY_VOID(file.rewind());
   notes::LineReader lines{file};
   for (;;) {
@@ -59,7 +58,6 @@ Status for_each_line(notes::TextFile& file, IndexBuilder& builder,
     if (!has_line) break;
     HIPPOCRYPT_TRY_VOID(take(notes::trim_spaces(lines.line())));
   }
-  warn_of_lost_characters(lines.repairs(), builder);
   return {};
 }
 
@@ -105,7 +103,7 @@ struct OboStanza {
 
 Status read_obo(notes::TextFile& file, IndexBuilder& builder) {
   OboStanza stanza;
-  HIPPOCRYPT_TRY_VOID(for_each_line(file, builder, [&](std::string_view line) -> Status {
+  HIPPOCRYPT_TRY_VOID(for_each_line(file, [&](std::string_view line) -> Status {
     if (line.starts_with('[')) return std::exchange(stanza, {line == "[Term]"}).add_to(builder);
     stanza.read(line);
     return {};
@@ -146,7 +144,7 @@ Status read_coded_lines(notes::TextFile& file, const RE2& form, std::string_view
                         IndexBuilder& builder) {
   std::size_t others = 0;
   std::string code, term;
-  HIPPOCRYPT_TRY_VOID(for_each_line(file, builder, [&](std::string_view line) -> Status {
+  HIPPOCRYPT_TRY_VOID(for_each_line(file, [&](std::string_view line) -> Status {
     if (!RE2::FullMatch({line.data(), line.size()}, form, &code, &term)) {
       others += line.empty() ? 0U : 1U;
       return {};
@@ -187,12 +185,6 @@ Result<bool> read_term_lines(notes::TextFile& file, IndexBuilder& builder) {
     return false;
   }
   return true;
-}
-
-void warn_of_lost_characters(const notes::Repairs& repairs, IndexBuilder& builder) {
-  if (repairs.lost_characters == 0) return;
-  builder.warn(fmt::format("characters that could not be read: {}; save the file as UTF-8",
-                           repairs.lost_characters));
 }
 
 Status check_unrounded_code(std::string_view code) {

@@ -15,9 +15,6 @@ Result<bool> read_term_lines(notes::TextFile& file, IndexBuilder& builder);
 // Takes the start of a file without a header. Errors: malformed (most lines are no terms).
 Status check_plain_list(std::string_view start);
 
-// Adds a warning if a file had characters that its encoding does not allow.
-void warn_of_lost_characters(const notes::Repairs& repairs, IndexBuilder& builder);
-
 // Refuses a code such as 9.0E+17. Errors: malformed.
 Status check_unrounded_code(std::string_view code);
 

@@ -34,15 +34,15 @@ class TermTableReader {
       HIPPOCRYPT_TRY_VOID(check_shape(row));
       return has_synonyms ? add_synonym() : add_concept(row.line());
     };
-    HIPPOCRYPT_TRY(const auto repairs, for_each_table_row(file, columns_.table, name, add_row));
+    HIPPOCRYPT_TRY_VOID(for_each_table_row(file, columns_.table, name, add_row));
     HIPPOCRYPT_TRY_VOID(add_listed_parts());
-    warn(repairs);
+    warn();
     return {};
   }
 
   // The columns are concept_id_1, concept_id_2, relationship_id, two dates and invalid_reason.
-  Status read_mappings(const notes::InputFile& table) {
-    HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
+  Status read_mappings(const notes::InputFile& table, const notes::Decoding& decoding) {
+    HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table, decoding));
     const auto is_header = [](const notes::LeadingRow& row) {
       return row.cells.size() > 2 && lower(row.cells[0]) == "concept_id_1" &&
              lower(row.cells[1]) == "concept_id_2" && lower(row.cells[2]) == "relationship_id";
@@ -209,7 +209,7 @@ class TermTableReader {
     return is_added ? Status{} : is_added.error();
   }
 
-  void warn(const notes::Repairs& repairs) {
+  void warn() {
     if (unusable_ > 0) {
       builder_.warn(fmt::format(
           "rows without a code or a usable term were left out: {}, the first in line {}",
@@ -221,7 +221,6 @@ class TermTableReader {
                       "them, call it 'code'",
                       shown(columns_.table.header.cells[columns_.code])));
     }
-    warn_of_lost_characters(repairs, builder_);
   }
 
   IndexBuilder& builder_;
@@ -235,14 +234,14 @@ class TermTableReader {
 };
 
 Status read_tables(notes::TextFile& first, std::span<const notes::InputFile> tables,
-                   IndexBuilder& builder, bool is_list) {
+                   const notes::Decoding& decoding, IndexBuilder& builder, bool is_list) {
   TermTableReader reader{builder, is_list};
   HIPPOCRYPT_TRY_VOID(reader.read(first, tables[0].name().string(), false));
   for (const notes::InputFile& table : tables.subspan(1)) {
     if (is_omop_table(table.name(), "concept_relationship")) {
-      HIPPOCRYPT_TRY_VOID(reader.read_mappings(table));
+      HIPPOCRYPT_TRY_VOID(reader.read_mappings(table, decoding));
     } else if (!is_omop_table(table.name(), "concept_cpt4")) {
-      HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
+      HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table, decoding));
       HIPPOCRYPT_TRY_VOID(reader.read(file, table.name().string(), true));
     } else if (!reader.has_cpt4()) {
       builder.warn(
@@ -253,20 +252,22 @@ Status read_tables(notes::TextFile& first, std::span<const notes::InputFile> tab
   return {};
 }
 
-Status read_by_form(std::span<const notes::InputFile> tables, IndexBuilder& builder, bool is_list) {
-  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables[0]));
-  if (begins_snomed_descriptions(file.start())) return read_snomed_release(tables, builder);
+Status read_by_form(std::span<const notes::InputFile> tables, const notes::Decoding& decoding,
+                    IndexBuilder& builder, bool is_list) {
+  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables[0], decoding));
+  if (begins_snomed_descriptions(file.start()))
+    return read_snomed_release(tables, decoding, builder);
   const Result<bool> is_read = read_term_lines(file, builder);
   if (!is_read)
     return is_read.error().with_detail(tables[0].name().string() + ": " + is_read.error().detail);
-  return *is_read ? Status{} : read_tables(file, tables, builder, is_list);
+  return *is_read ? Status{} : read_tables(file, tables, decoding, builder, is_list);
 }
 
 }  // namespace
 
-Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder,
-                        bool is_list) {
-  HIPPOCRYPT_TRY_VOID(read_by_form(tables, builder, is_list));
+Status read_term_tables(std::span<const notes::InputFile> tables, const notes::Decoding& decoding,
+                        IndexBuilder& builder, bool is_list) {
+  HIPPOCRYPT_TRY_VOID(read_by_form(tables, decoding, builder, is_list));
   if (!builder.is_empty()) return {};
   return Error{Errc::malformed,
                fmt::format("{} has no row with a term{}; add at least one",

@@ -41,9 +41,10 @@ bool mark_groups(const FlatLists<char>& names, const std::string& name, std::vec
 }  // namespace
 
 Result<Terminology> Terminology::open(const std::filesystem::path& table,
-                                      const std::filesystem::path& cache, bool is_list) {
+                                      const std::filesystem::path& cache, bool is_list,
+                                      const std::string& encoding) {
   Terminology opened;
-  HIPPOCRYPT_TRY(opened.index_, open_term_index(table, cache, is_list, opened.warnings_));
+  HIPPOCRYPT_TRY(opened.index_, open_term_index(table, cache, is_list, encoding, opened.warnings_));
   HIPPOCRYPT_CHECK(opened.index_ != nullptr, "a new index of terms is consistent");
   const FlatLists<char>& stored = opened.index_->warnings;
   for (std::size_t i = 0; i < stored.size(); ++i)

@@ -35,9 +35,10 @@ class Terminology {
   // Opens a file of terms and codes, or a download of Athena or SNOMED CT as a folder, an archive
   // or the path of its main file. The index of a large table is kept in `cache`, unless that is
   // empty. With `is_list`, codes and the header may be missing, and a column of kinds gives the
-  // domains.
+  // domains. Files that are not UTF-8 have `encoding`.
   static Result<Terminology> open(const std::filesystem::path& table,
-                                  const std::filesystem::path& cache, bool is_list = false);
+                                  const std::filesystem::path& cache, bool is_list = false,
+                                  const std::string& encoding = {});
 
   // Each name is a domain or a vocabulary, in any case. A code must be in one of the named domains,
   // if there are any, and in one of the named vocabularies. "standard" allows only

@@ -88,6 +88,8 @@ struct ModelOptions {
 
   /// Whether a decoder leaves the adapter's weights out, but is asked with its prompt and decoding.
   bool without_adapter = false;
+  /// Encoding of the files of `codes` and `terms` that are not UTF-8, such as "windows-1252".
+  std::string encoding = {};
 };
 
 /// How texts are scored.

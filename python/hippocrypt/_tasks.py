@@ -20,7 +20,7 @@ POSITION = "input_row"
 #: These flags open the model, and decide which columns its table has.
 COLUMN_FLAGS = ("model", "run", "adapter", "site", "engine", "device", "precision", "labels", "multi_label", "per",
                 "keep", "kind", "kinds", "label_names", "template", "window", "threads", "hint_cache", "codes",
-                "link", "links", "terms", "accuracy", "recall", "review")
+                "link", "links", "terms", "encoding", "accuracy", "recall", "review")
 #: These lists of a configuration are flags that take one value at a time.
 SINGULAR = {"kinds": "kind", "attributes": "attribute", "code_limits": "code_limit", "links": "link"}
 

@@ -65,6 +65,7 @@ Status read_with_split_files(const ReadRecords& read_records, NoteSource& source
 Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOptions options,
                                    FileNames file_names, const ReadRecords& read_records,
                                    bool may_be_empty, NoteBatches* batches) {
+  HIPPOCRYPT_TRY_VOID(check_encoding(decoding_of(options)));
   index_asked_labels(options.asked);
   ReadOptions own = options;
   if (reads_label_file(options)) own.label.clear();
@@ -112,8 +113,8 @@ Result<std::vector<std::string>> read_one_document(const InputFile& file,
                                                    const ReadOptions& options) {
   const bool converts_markup = options.markup != "keep";
   NoteFileReport report;
-  HIPPOCRYPT_TRY(std::string text,
-                 read_single_text(file, max_text_file_bytes, converts_markup, report));
+  HIPPOCRYPT_TRY(std::string text, read_single_text(file, decoding_of(options), max_text_file_bytes,
+                                                    converts_markup, report));
   if (converts_markup && report.findings.empty()) {
     HIPPOCRYPT_TRY_VOID(in_file(file.name(), convert_markup(text, report)));
   }
@@ -146,8 +147,8 @@ bool is_own_format(const std::filesystem::path& path) {
   if (!inner) return inner.error().code == Errc::io;
   if (inner->is_compressed || inner->content != Unwrapped::Content::text) return false;
   const Result<TextFile> file = TextFile::open(*input);
-  if (!file) return file.error().code != Errc::unsupported;
-  return file->encoding() == Encoding::utf8 && find_format(*file) == NoteFormat::json_lines &&
+  if (!file) return file.error().code == Errc::io || file.error().code == Errc::limit_exceeded;
+  return !file->is_decoded() && find_format(*file) == NoteFormat::json_lines &&
          refuse_markup(path, file->start()).has_value() && has_own_fields(*file);
 }
 
@@ -253,7 +254,7 @@ Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
   // Whoever names the field with the text has an export.
   if (input.content == Unwrapped::Content::text && options.text.empty()) {
     const std::string name = path.filename().string();
-    HIPPOCRYPT_TRY(const FileSurvey survey, survey_file(input.file));
+    HIPPOCRYPT_TRY(const FileSurvey survey, survey_file(input.file, options));
     if (survey.kind != FileSurvey::Kind::notes && !is_named_as_export(name)) {
       if (inspect) {  // The rules for notes may divide or clean the document.
         if (const auto notes = gather_notes(path, for_texts, FileNames::hidden, read))

@@ -28,7 +28,7 @@ struct NoteFile {
   std::vector<Patient> patients(Split split) const { return group_by_patient(notes, split); }
 };
 
-/// Reads and checks the notes of a file, an archive or a folder; the format and the encoding are
+/// Reads and checks the notes of a file, an archive or a folder; the format is
 /// derived from the content. Every message names the file and, where there is one, the line.
 /// Errors: not_found; io; limit_exceeded (see limits.hpp); unsupported (a file of another kind, as
 /// a PDF); malformed (no notes; a line that is no note; no field for the text, or several; two

@@ -47,7 +47,7 @@ struct ReadOptions {
 
   std::string patient_pattern = {};    ///< regular expression: the patient's part of the field
   std::string similar_ids = {};        ///< "same" or "different": 0004711 and 4711, a1 and A1
-  std::string encoding = {};           ///< of files that declare none, as iconv names it
+  std::string encoding = {};           ///< of files that are not UTF-8, as iconv names it
   std::string quotes = {};             ///< "doubled", "backslash" or "none": in a table's cells
   std::string markup = {};             ///< "convert" or "keep": RTF and HTML
   std::string sheet = {};              ///< of a workbook

@@ -178,9 +178,10 @@ TEST_F(ConfigTest, ReadsTheEncodingsOfWindows) {
                      "1\0",
                      8}),
             "a=1");
-  EXPECT_EQ(text_of("# \xDC"
-                    "ber allem\n"),
-            "# \u00DCber allem\n");
+  write("c.toml", "a = 1\n# M\xFCller\n");
+  EXPECT_TRUE(read_config_text(folder() / "c.toml", 100)
+                  .error()
+                  .detail.contains("c.toml:2: the text is not UTF-8"));
   EXPECT_EQ(text_of("# \u00DCber allem\r\n"), "# \u00DCber allem\r\n");
 }
 

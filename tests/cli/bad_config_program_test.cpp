@@ -93,11 +93,13 @@ TEST_F(BadConfigProgramTest, MissingFilesAreNamed) {
 
 TEST_F(BadConfigProgramTest, TextThatIsNoTomlIsRefusedWithItsLine) {
   for (const std::string& text :
-       {std::string{"[run\n"}, std::string{"[run]\nrounds = \n"}, std::string{"\xFF\xFE\x00", 3},
-        std::string(100'000, '['), std::string{"a = "} + std::string(100'000, '[')}) {
+       {std::string{"[run\n"}, std::string{"[run]\nrounds = \n"}, std::string(100'000, '['),
+        std::string{"a = "} + std::string(100'000, '[')}) {
     write_bytes(folder() / "federation.toml", text);
     expect_config_error({}, {"federation.toml:", "not valid TOML"});
   }
+  write_bytes(folder() / "federation.toml", std::string{"\xFF\xFE\x00", 3});
+  expect_config_error({}, {"federation.toml:1", "not UTF-8"});
   write_bytes(folder() / "federation.toml", "");
   expect_config_error({}, {"federation.toml"});
 }

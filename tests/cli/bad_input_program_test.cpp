@@ -95,15 +95,10 @@ TEST_F(BadInputProgramTest, ANoteBeyondTheContextIsCutAndCounted) {
       << narrow.err;
 }
 
-TEST_F(BadInputProgramTest, BytesThatAreNotUtf8AreRepairedAndCounted) {
-  const test_support::VerboseOutput verbose;
+TEST_F(BadInputProgramTest, BytesThatAreNotUtf8AreRefused) {
   append_notes(0, note_line("latin", "Fi\xE8vre \xFF\xC0 depuis hier") +
                       note_line("cut", "caf\xC3") + note_line("plain", "febrile since yesterday"));
-  const Outcome outcome = succeeded(simulate_plain({"--json"}));
-  EXPECT_EQ(reported(outcome, "cardiology", "lines repaired that were not UTF-8"), 2)
-      << outcome.err;
-  EXPECT_EQ(lines_with(outcome.err, {"not UTF-8"}), 1U) << outcome.err;
-  EXPECT_EQ(json::parse(outcome.out).at("hospitals").at(0).at("failure"), "");
+  expect_refused(simulate_plain(), 1, {"not UTF-8", "--encoding windows-1252"});
 }
 
 TEST_F(BadInputProgramTest, ANaNWeightIsNamedWithItsTensor) {

@@ -89,7 +89,7 @@ class ApiTest(unittest.TestCase):
             archive.writestr("export.csv", table)
         for name, content in {"a.csv": table.encode("utf-16"), "a.csv.gz": gzip.compress(table.encode()),
                               "a.zip": packed.getvalue(), "a.xlsx": sheet.getvalue(),
-                              "titled.csv": f"Export, März\n{table}".encode("cp1252"),
+                              "titled.csv": f"Export, März\n{table}".encode("utf-8-sig"),
                               "a.jsonl": json.dumps(dict(zip(columns, cells, strict=True))).encode()}.items():
             with self.subTest(name):
                 preview = self.console.ask("/api/notes/preview", self.console.ask(f"/api/notes?name={name}", content))

@@ -218,6 +218,8 @@ class ConsoleTest(unittest.TestCase):
         self.go("#/new")
         browser.see("Which notes?")
         browser.choose_file(export)
+        browser.see("windows-1252 in the box above")
+        browser.fill("encoding", "windows-1252\t")
         browser.choose("patient", "Aufnahmekürzel")
         browser.see("923 notes of 500 patients")
         browser.fill("hospital", "Klinik Süd")

@@ -13,7 +13,7 @@ FINDINGS = {"auffällig": "Chest pain and fever", "unauffällig": "No complaints
 def write_labelled(path: Path, notes: int = 120) -> Path:
     """Writes what a German spreadsheet saves: two notes for each patient, and every fifth with the wrong label."""
     labels = list(FINDINGS)
-    with path.open("w", encoding="cp1252", newline="") as file:
+    with path.open("w", encoding="utf-8-sig", newline="") as file:
         rows = csv.writer(file, delimiter=";")
         rows.writerow(["Kürzel", "Station", "Beurteilung", "Einstufung"])
         rows.writerows([f"K{i // 2}", "=1+1" if i % 3 else "<b>Süd</b>", f"{FINDINGS[labels[i % 2]]}; day {i}.",

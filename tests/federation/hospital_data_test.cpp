@@ -151,9 +151,9 @@ TEST_F(HospitalDataTest, AConversationNeedsAChatFormat) {
             "<|im_start|>assistant\na<|im_end|>\n");
 }
 
-TEST_F(HospitalDataTest, BrokenBytesAreRepairedAndCounted) {
+TEST_F(HospitalDataTest, BrokenBytesAreRefused) {
   write(line("a", "train", "caf\xE9") + line("b", "heldout", "fever"));
-  EXPECT_EQ(load().value().report.invalid_utf8_lines, 1U);
+  EXPECT_EQ(load().error().code, Errc::malformed);
 }
 
 TEST_F(HospitalDataTest, EvaluationStopsAtItsCapacity) {

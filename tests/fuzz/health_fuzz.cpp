@@ -12,7 +12,8 @@ namespace notes = hippocrypt::notes;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string bytes{reinterpret_cast<const char*>(data), size};
-  auto file = notes::TextFile::open(notes::InputFile::from_bytes("export", bytes));
+  auto file =
+      notes::TextFile::open(notes::InputFile::from_bytes("export", bytes), {.is_lenient = true});
   if (!file) return 0;
   const std::string_view start = hippocrypt::after_spaces(file->start());
   auto* read = notes::read_fhir_notes;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/utf8.hpp"
-#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/encoding.hpp"
 #include "task/notes/reading/markup.hpp"
 
 namespace {
@@ -22,16 +22,17 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   namespace notes = hippocrypt::notes;
   const std::string input{reinterpret_cast<const char*>(data), size};
   check_text(notes::rtf_to_text(input), size);
-  check_text(notes::html_to_text(input), size);
+  const std::string text = hippocrypt::replace_invalid_utf8(input).text;
+  check_text(notes::html_to_text(text), text.size());
   for (const char* const charset : {"", "UTF-16", "Shift_JIS", "windows-1258"}) {
     check_text(notes::to_utf8(input, charset), size);
   }
-  std::string note = input;
+  std::string note = text;
   notes::NoteFileReport report;
   if (!notes::convert_markup(note, report)) return 0;
   if (!report.findings.empty()) {
-    check_text(note, 2 * size);  // JSON escapes some characters.
-  } else if (note != input) {
+    check_text(note, 2 * text.size());  // JSON escapes some characters.
+  } else if (note != text) {
     std::abort();
   }
   return 0;

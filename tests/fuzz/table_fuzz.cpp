@@ -49,7 +49,8 @@ Status read_fuzzed_brat(std::string_view bytes, NoteSource& source) {
 Status read_fuzzed(unsigned reader, std::string_view bytes, NoteSource& source) {
   if (reader == 1) return read_fuzzed_workbook(bytes, source);
   if (reader == 2) return read_fuzzed_brat(bytes, source);
-  HIPPOCRYPT_TRY(TextFile file, TextFile::open(InputFile::from_bytes("notes", std::string{bytes})));
+  HIPPOCRYPT_TRY(TextFile file, TextFile::open(InputFile::from_bytes("notes", std::string{bytes}),
+                                               {.is_lenient = true}));
   const std::string_view start = after_spaces(file.start());
   if (reader == 3) return read_json_notes(file, source);
   if (reader == 4 && begins_conll(start)) return read_conll_notes(file, source);

@@ -47,6 +47,11 @@ TEST_F(ContainersTest, BackslashesAlsoSeparateNamesInADosCodePage) {
   const std::string zip = zip_of({{"P1/Ub.txt", "a"}, {"P2/c.txt", "b"}});
   EXPECT_THAT(texts(replace_all(zip, "P1/U", "P1\\\x9A")),
               ::testing::ElementsAre("P1: a", "P2: b"));
+  // Some programs flag such names as UTF-8 all the same.
+  std::string flagged = replace_all(zip, "P1/U", "P1\\\x9A");
+  flagged[flagged.find("PK\x03\x04") + 7] |= 0x08;
+  flagged[flagged.find("PK\x01\x02") + 9] |= 0x08;
+  EXPECT_THAT(texts(flagged), ::testing::ElementsAre("P1: a", "P2: b"));
 }
 
 TEST_F(ContainersTest, ACompressedFileGivesTheNotesOfThePlainOneAlsoFromAPipe) {

@@ -90,6 +90,9 @@ TEST_F(Fhir, AttachmentsAreReadInTheirCharsetAndKind) {
                      data("Plain"), data("Plain")}),
             "Plain");
   EXPECT_EQ(text_of({data("Page 1"), data("Page 2")}), "Page 1\n\nPage 2");
+  const std::string undeclared = document("d", to("Patient/1"), {data("M\xFCller")});
+  expect_error(undeclared, Errc::malformed, "--encoding windows-1252");
+  EXPECT_EQ(notes_of(undeclared, {.encoding = "windows-1252"}).notes.at(0).text, "Müller");
 }
 
 TEST_F(Fhir, AttachmentsWithoutTextAreCountedAndTheFirstAreNamed) {

@@ -80,6 +80,12 @@ TEST_F(Hl7, EachMessageHasItsOwnCharset) {
                   header("ORU", "", "UNICODE UTF-8") + "PID|||2\r" + obx("ł") +
                   header("ORU", "", "GB 18030-2000") + "PID|||3\r" + obx("\x83|")),
             (Texts{"1: łł", "2: ł", "3: 億"}));
+  for (const char* text : {"M\xFCller", "M\\XFC\\ller"}) {
+    const std::string undeclared = result("1", obx(text));
+    expect_error(undeclared, Errc::malformed, "--encoding windows-1252");
+    EXPECT_EQ(texts(undeclared, {.encoding = "windows-1252"}), Texts{"1: Müller"});
+    EXPECT_EQ(texts(undeclared, {.is_of_earlier_run = true}), Texts{"1: Müller"});
+  }
 }
 
 TEST_F(Hl7, EncapsulatedDataIsDecodedOrCounted) {

@@ -79,12 +79,6 @@ TEST(HtmlTest, KeepsTheMeaningOfSignsAndForms) {
             "☑Pain 7 yes");
 }
 
-TEST(HtmlTest, ReadsTheDeclaredCharsetUnlessTheTextIsUtf8) {
-  EXPECT_EQ(html_shown("<meta charset=\"windows-1250\"><p>Wa\xB3\xEAsa"), "Wałęsa");
-  EXPECT_EQ(html_shown("<meta charset=\"windows-1250\"><p>Wałęsa"), "Wałęsa");
-  EXPECT_EQ(html_shown("<p>M\xFCller"), "Müller");
-}
-
 TEST(HtmlTest, KeepsTextAtAnyDepth) {
   std::string html;
   for (int i = 0; i < 20'000; ++i) html += "<div><font size=2>";

@@ -1,4 +1,4 @@
-// Formats other than tables, encodings, and files that hold no notes.
+// Formats other than tables, and files that hold no notes.
 
 #include <cstdint>
 
@@ -12,16 +12,6 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
 class NoteFormatsTest : public NoteFiles {};
-
-/// Text below U+10000 as UTF-16.
-std::string utf16(const std::u16string& text, bool is_little) {
-  std::string out;
-  for (const char16_t unit : text) {
-    const char low = static_cast<char>(unit & 0xFF), high = static_cast<char>(unit >> 8);
-    out += is_little ? std::string{low, high} : std::string{high, low};
-  }
-  return out;
-}
 
 TEST_F(NoteFormatsTest, ReadsAJsonList) {
   const std::string pretty =
@@ -47,58 +37,6 @@ TEST_F(NoteFormatsTest, AListInOneLineMayBeLongerThanALine) {
   list.back() = ']';
   const auto file = notes_of(list);
   EXPECT_EQ(file.notes.size(), 3U);
-}
-
-TEST_F(NoteFormatsTest, ReadsUtf16InEitherOrder) {
-  const std::u16string table = u"mrn\ttext\r\n1\t38 \u00B0C, Gr\u00F6\u00DFe \u4E2D\r\n";
-  for (const bool is_little : {true, false}) {
-    for (const bool has_mark : {true, false}) {
-      const auto file = notes_of(utf16(has_mark ? u"\uFEFF" + table : table, is_little));
-      EXPECT_EQ(file.notes[0].text, "38 \u00B0C, Gr\u00F6\u00DFe \u4E2D");
-      EXPECT_EQ(to_string(file.report.encoding), "UTF-16");
-    }
-  }
-  // Half a pair of surrogates, and half a character at the end.
-  const auto broken = notes_of(utf16(u"\uFEFFtext\na\xD800z\nb", true) + "\x41");
-  EXPECT_EQ(broken.notes[0].text, "a\uFFFDz");
-  EXPECT_EQ(broken.report.replaced_sequences, 2U);
-}
-
-TEST_F(NoteFormatsTest, ReadsUtf16AcrossPieces) {
-  std::u16string list = u"[";
-  for (int i = 0; i < 9000; ++i) list += u"{\"text\":\"\u00FC\u4E2D\"},";
-  list.back() = u']';
-  const auto file = notes_of(utf16(list, true));
-  EXPECT_EQ(file.notes.size(), 9000U);
-  for (const Note& note : file.notes) ASSERT_EQ(note.text, "\u00FC\u4E2D");
-}
-
-TEST_F(NoteFormatsTest, ReadsWindows1252) {
-  const auto file = notes_of(
-      "{\"text\":\"38 \xB0"
-      "C \x96 \x93"
-      "febrile\x94, Dr M\xFCller\x92s plan\"}\n{\"text\":\"b\"}");
-  EXPECT_EQ(file.notes[0].text,
-            "38 \u00B0C \u2013 \u201Cfebrile\u201D, Dr M\u00FCller\u2019s plan");
-  EXPECT_EQ(file.report.encoding, Encoding::windows_1252);
-  EXPECT_EQ(file.report.invalid_utf8_lines, 1U);
-  EXPECT_EQ(file.report.replaced_sequences, 0U);
-}
-
-TEST_F(NoteFormatsTest, WhatIsNotPlainlyWindows1252LosesWhatCannotBeRead) {
-  const std::string cases[] = {
-      "Gr\u00F6\u00DFe \u00FC and 38 \xB0",                     // UTF-8 with a broken character
-      "\xCF\xE0\xF6\xE8\xE5\xED\xF2 \xE7\xE4\xEE\xF0\xEE\xE2",  // Russian in Windows-1251
-      "Ma\xB3y b\xF3l g\xB3owy",                                // Polish in Windows-1250
-      "a\x81z",                                                 // no character of Windows-1252
-  };
-  for (const std::string& text : cases) {
-    const auto file = notes_of("{\"text\":\"" + text + "\"}");
-    EXPECT_EQ(file.report.encoding, Encoding::utf8);
-    EXPECT_EQ(file.report.invalid_utf8_lines, 1U);
-    EXPECT_GT(file.report.replaced_sequences, 0U);
-    EXPECT_THAT(file.notes[0].text, HasSubstr("\uFFFD"));
-  }
 }
 
 TEST_F(NoteFormatsTest, ReadsAFolderOfTexts) {

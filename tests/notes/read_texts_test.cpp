@@ -26,7 +26,9 @@ TEST_F(ReadTextsTest, ATextFileIsOneDocument) {
 }
 
 TEST_F(ReadTextsTest, ATextFileIsDecodedAsNotesAre) {
-  EXPECT_EQ(value_of(texts_in("a.txt", "second \xFF line\n")), Texts{"second \xC3\xBF line\n"});
+  EXPECT_FALSE(texts_in("a.txt", "second \xFF line\n"));
+  EXPECT_EQ(value_of(read_texts(folder() / "a.txt", nullptr, {.encoding = "latin1"})),
+            Texts{"second \xC3\xBF line\n"});
   EXPECT_EQ(value_of(texts_in("a.txt", std::string{"\xFF\xFEo\0k\0", 6})), Texts{"ok"});
 }
 

@@ -3,7 +3,7 @@
 #include <random>
 
 #include "base/utf8.hpp"
-#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/encoding.hpp"
 #include "task/notes/reading/markup.hpp"
 #include "tests/notes/note_files.hpp"
 
@@ -130,8 +130,7 @@ TEST(RtfTest, RandomTextsComeBackAndDamagedOnesGiveUtf8) {
 }
 
 TEST(CharsetTest, KnowsTheNamesOfMimeAndHl7) {
-  for (const char* const name :
-       {"", "ASCII", "ISO-8859-1", "8859/1", "\"Windows-1252\"", "latin1"}) {
+  for (const char* const name : {"ISO-8859-1", "8859/1", "\"Windows-1252\"", "latin1"}) {
     EXPECT_EQ(value_of(to_utf8("M\xFCller \x96", name)), "Müller –") << name;
   }
   EXPECT_EQ(value_of(to_utf8("\xB3", "8859/2")), "ł");

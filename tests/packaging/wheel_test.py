@@ -68,8 +68,9 @@ class Wheel(Scratch):
     def check_character_sets(self, program: Path) -> None:
         """They come from the wheel, and not from the system."""
         (self.folder / "windows.csv").write_text("patient_id,text\n1,Frau Müller hat Fieber.\n", encoding="cp1252")
-        done = subprocess.run([program, "notes", "convert", "windows.csv", "-o", "windows.jsonl"], cwd=self.folder,
-                              env={**os.environ, "LD_DEBUG": "files"}, capture_output=True, text=True, check=True)
+        done = subprocess.run([program, "notes", "convert", "windows.csv", "--encoding=cp1252", "-o", "windows.jsonl"],
+                              cwd=self.folder, env={**os.environ, "LD_DEBUG": "files"}, capture_output=True, text=True,
+                              check=True)
         self.assertIn("hippocrypt/lib/gconv/CP1252.so", done.stderr)
         self.assertIn("Müller", (self.folder / "windows.jsonl").read_text(encoding="utf-8"))
 

@@ -42,7 +42,7 @@ class TermForms : public testing::Test {
   /// Returns the labels' names, and then a "!" for each warning.
   std::string names(const std::vector<std::string>& labels, const std::string& table) const {
     TaskConfig task{.type = "classification", .labels = labels};
-    const auto notices = add_names_of_file(save("names.csv", table), task, false);
+    const auto notices = add_names_of_file(save("names.csv", table), "", task, false);
     if (!notices) return notices.error().detail;
     return fmt::format("{}{}", fmt::join(*task.names, "|"), std::string(notices->size() - 1, '!'));
   }
@@ -110,7 +110,7 @@ TEST_F(TermForms, ReadsTheFilesOfIcd) {
   EXPECT_EQ(read_text("A000 Cholera\nS72001A Fracture\n"), "Cholera=A000|Fracture=S72001A");
   EXPECT_THAT(read_text("\xEF\xBB\xBF"
                         "A00.0 Chol\x81ra\n"),
-              HasSubstr("could not be read: 1"));
+              HasSubstr("terms.txt:1: the text is not UTF-8"));
   EXPECT_EQ(read_text("500 mg\n250 mg\n"), "250 mg=|500 mg=");
 }
 
@@ -215,13 +215,13 @@ TEST_F(TermForms, ATableOfNamesGivesFieldsAndValuesButNoPatientsText) {
   const auto file = save(
       "names.csv",
       "field,value,name\nt,T1,\nsite,C50,breast\nT,T2,\nsite,c50,mamma\ner,,estrogen\n,T1,small\n");
-  ASSERT_TRUE(add_labels_of_file(file, task, true));
+  ASSERT_TRUE(add_labels_of_file(file, "", task, true));
   EXPECT_THAT(task.labels, testing::ElementsAre("t=T1", "t=T2", "site=C50"));
   task = {.fields = {"site"}};
-  ASSERT_TRUE(add_labels_of_file(file, task, true));
+  ASSERT_TRUE(add_labels_of_file(file, "", task, true));
   EXPECT_THAT(task.labels, testing::ElementsAre("site=C50"));
   task = {};
-  EXPECT_FALSE(add_labels_of_file(save("own.csv", "mrn,value,name\n1,rare,x\n"), task, true));
+  EXPECT_FALSE(add_labels_of_file(save("own.csv", "mrn,value,name\n1,rare,x\n"), "", task, true));
   EXPECT_TRUE(task.labels.empty());
 }
 

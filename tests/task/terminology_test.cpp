@@ -19,7 +19,7 @@ class TermTables : public testing::Test {
  protected:
   std::filesystem::path at(const std::string& name) const { return folder_.path() / name; }
   Result<Terminology> open(const std::string& name) const {
-    return Terminology::open(at(name), at("cache"));
+    return Terminology::open(at(name), at("cache"), false, "windows-1252");
   }
   Result<Terminology> save(const std::string& bytes, const std::string& name = "terms.csv") const {
     std::ofstream{at(name), std::ios::binary} << bytes;

@@ -62,6 +62,9 @@ class TermsTest(ProgramTest):
                                ("name;synonyms\nASA;aspirin|beta blocker\n", "cp1252")):
             self.write("drug.csv", text, encoding)
             self.assertEqual(self.rows("--terms=drug.csv"), expected, text)
+        self.write("names.txt", "Sjögren syndrome\naspirin\n", "cp1252")
+        self.assertIn("names.txt:1: the text is not UTF-8", self.refusal("extract", "notes.csv", "--terms=names.txt"))
+        self.assertEqual(self.rows("--terms=drug=names.txt", "--encoding=cp1252"), expected[:1])
         self.write("names.txt", "Sjögren syndrome\n糖尿病\n", "utf-16")
         self.write("other.csv", "patient_id,text\n1,SJOGREN\u2019S\u00a0SYNDROME 有糖尿病史\n")
         self.assertEqual(self.rows("--terms=names.txt", columns="begin end", notes="other.csv"), [(0, 18), (20, 23)])

@@ -7,6 +7,7 @@
 #include "base/utf8.hpp"
 #include "clinical/extraction/assertion.hpp"
 #include "task/config/counted_value.hpp"
+#include "task/notes/reading/encoding.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -28,6 +29,10 @@ Result<MentionCoder> open_count_coder(const federation::FederationConfig& config
                        .codes = counting.terminology.string(),
                        .code_limits = counting.code_limits};
   if (counting.code_threshold > 0) options.code_threshold = counting.code_threshold;
+  for (const federation::HospitalConfig& hospital : config.hospitals) {
+    if (options.encoding.empty())
+      options.encoding = notes::decoding_of(hospital.note_fields).encoding;
+  }
   return MentionCoder::open(options, config.task.kinds);
 }
 

@@ -24,7 +24,8 @@ Result<ModelOptions> model_in(const Json& request, OnNotice on_notice) {
   return with_base_model({.adapter = text_in(request, "adapter"),
                           .on_notice = std::move(on_notice),
                           .assertion = text_in(request, "assertion"),
-                          .codes = text_in(request, "codes")});
+                          .codes = text_in(request, "codes"),
+                          .encoding = text_in(field_in(request, "notes"), "encoding")});
 }
 
 /// Asks the model without its adapter for the adapter's task.

@@ -12,7 +12,9 @@
 #include <span>
 #include <sstream>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "federation/client/state/known_notes.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/account_list.hpp"
@@ -121,17 +123,12 @@ bool has_reading_options(notes::ReadOptions options) {
   return options != notes::ReadOptions{};
 }
 
-bool begins_own_lines(std::string_view first_piece) {
-  if (first_piece.starts_with(byte_order_mark)) first_piece.remove_prefix(byte_order_mark.size());
-  const std::string_view start = after_spaces(first_piece);
-  if (start.empty()) return true;
-  if (!start.starts_with('{')) return false;
-  // Only whole lines are judged, because a character that is cut in two looks like Windows-1252.
-  const std::size_t end = start.rfind('\n');
-  auto file =
-      notes::TextFile::open(notes::InputFile::from_bytes({}, std::string{start.substr(0, end)}));
-  return file && (file->encoding() == notes::Encoding::utf8 || end == std::string_view::npos) &&
-         notes::find_format(*file) == notes::NoteFormat::json_lines && notes::has_own_fields(*file);
+bool holds_own_lines(std::string_view text) {
+  if (valid_utf8_prefix(text) < text.size()) return false;
+  text = text.substr(0, character_start(text, notes::piece_bytes));
+  const auto file = notes::TextFile::open(notes::InputFile::from_bytes({}, std::string{text}));
+  return file && notes::find_format(*file) == notes::NoteFormat::json_lines &&
+         notes::has_own_fields(*file);
 }
 
 /// Keeps a pipe in memory, because a name that a later note reveals is masked in earlier ones too.
@@ -139,8 +136,6 @@ Result<NoteLines> open_pipe(const DeidentifyJob& job, std::istream& pipe,
                             ProgressListener& progress, const std::atomic<bool>& stop) {
   constexpr std::size_t most_pipe_bytes = std::size_t{1} << 30;
   std::string text;
-  notes::append_piece(pipe, text);
-  const bool has_own_lines = !has_reading_options(job.reading) && begins_own_lines(text);
   while (!stop && notes::append_piece(pipe, text)) {
     if (text.size() <= most_pipe_bytes) continue;
     return Error{Errc::limit_exceeded,
@@ -148,6 +143,7 @@ Result<NoteLines> open_pipe(const DeidentifyJob& job, std::istream& pipe,
   }
   if (stop) return Error{Errc::cancelled, "interrupted"};
   if (pipe.bad()) return Error{Errc::io, job.input + ": the input could not be read"};
+  const bool has_own_lines = !has_reading_options(job.reading) && holds_own_lines(text);
   auto kept = std::make_unique<std::istringstream>(std::move(text));
   if (has_own_lines) return NoteLines{std::move(kept)};
   HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*kept, job.input, job.reading));

@@ -102,11 +102,11 @@ struct NameRow {
 };
 
 /// Returns false if the file is no table of names.
-Result<bool> for_each_name_row(const std::filesystem::path& path,
+Result<bool> for_each_name_row(const std::filesystem::path& path, const std::string& encoding,
                                const std::function<void(const NameRow&)>& take) {
   HIPPOCRYPT_TRY(const auto files, find_term_files(path));
   HIPPOCRYPT_TRY(const auto tables, open_term_files(files));
-  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables.front()));
+  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables.front(), {encoding}));
   const auto is_header = [](const notes::LeadingRow& row) {
     return name_columns_of(row.cells).has_value();
   };
@@ -139,9 +139,9 @@ void add_name_row(const NameRow& row, NameCollector& names) {
   }
 }
 
-Status read_terminology_names(const std::filesystem::path& path, const TaskConfig& task,
-                              NameCollector& names) {
-  const auto opened = open_term_index(path, {}, false, names.warnings);
+Status read_terminology_names(const std::filesystem::path& path, const std::string& encoding,
+                              const TaskConfig& task, NameCollector& names) {
+  const auto opened = open_term_index(path, {}, false, encoding, names.warnings);
   if (!opened && opened.error().code == Errc::malformed) {
     return opened.error().with_detail(opened.error().detail +
                                       " (a table of names has the columns 'value' and 'name')");
@@ -158,8 +158,9 @@ Status read_terminology_names(const std::filesystem::path& path, const TaskConfi
 
 }  // namespace
 
-Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, bool is_public) {
-  if (is_public) HIPPOCRYPT_TRY_VOID(check_table_is_public(file));
+Status add_labels_of_file(const std::filesystem::path& file, const std::string& encoding,
+                          TaskConfig& task, bool is_public) {
+  if (is_public) HIPPOCRYPT_TRY_VOID(check_table_is_public(file, encoding));
   const std::vector<std::string> chosen = task.fields;
   std::vector<std::string> labels;
   const auto add_label = [&](const NameRow& row) {
@@ -170,7 +171,7 @@ Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, b
     if (!place && !field.empty()) task.fields.push_back(field);
     labels.push_back((field.empty() ? "" : field + '=') + std::string{row.value});
   };
-  HIPPOCRYPT_TRY_VOID(for_each_name_row(file, add_label));
+  HIPPOCRYPT_TRY_VOID(for_each_name_row(file, encoding, add_label));
   // Beside fields, a row without one only names a value that another row has.
   if (!task.fields.empty())
     std::erase_if(labels, [](const auto& label) { return label.find('=') == label.npos; });
@@ -178,14 +179,15 @@ Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, b
   return {};
 }
 
-Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file, TaskConfig& task,
+Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file,
+                                              const std::string& encoding, TaskConfig& task,
                                               bool is_public) {
-  if (is_public) HIPPOCRYPT_TRY_VOID(check_table_is_public(file));
+  if (is_public) HIPPOCRYPT_TRY_VOID(check_table_is_public(file, encoding));
   NameCollector names{task};
-  HIPPOCRYPT_TRY(const bool is_table, for_each_name_row(file, [&names](const NameRow& row) {
-                   add_name_row(row, names);
-                 }));
-  if (!is_table) HIPPOCRYPT_TRY_VOID(read_terminology_names(file, task, names));
+  HIPPOCRYPT_TRY(const bool is_table,
+                 for_each_name_row(file, encoding,
+                                   [&names](const NameRow& row) { add_name_row(row, names); }));
+  if (!is_table) HIPPOCRYPT_TRY_VOID(read_terminology_names(file, encoding, task, names));
   if (names.entries.empty()) {
     return Error{Errc::invalid_config,
                  fmt::format("{} names none of the labels, such as '{}'; write its fields and "

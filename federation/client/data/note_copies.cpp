@@ -40,6 +40,8 @@ std::optional<bool> holds_withdrawn_notes(const std::filesystem::path& file,
   options.where.clear();
   options.asked = {};
   options.needs_patients = false;
+  // Only IDs are sought, and an upload that no run has read has no known encoding.
+  if (options.encoding.empty()) options.encoding = "windows-1252";
   const auto read = notes::read_notes(file, options);
   if (!read || !read->report.has_patients) return std::nullopt;
   return std::ranges::any_of(read->notes, [&withdrawn](const notes::Note& note) {

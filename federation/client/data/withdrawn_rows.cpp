@@ -7,6 +7,7 @@
 
 #include "base/file.hpp"
 #include "base/text_table.hpp"
+#include "base/utf8.hpp"
 #include "task/notes/reading/field_names.hpp"
 #include "task/notes/reading/file_formats.hpp"
 #include "task/notes/reading/tables/table_opener.hpp"
@@ -28,7 +29,7 @@ std::optional<std::size_t> place_of_patient(std::span<const std::string> names,
 
 /// Returns the row's patient ID, or an empty text.
 std::string patient_of_row(const std::string& line, std::string_view option) {
-  const auto row = nlohmann::json::parse(line, nullptr, false);
+  const auto row = nlohmann::json::parse(replace_invalid_utf8(line).text, nullptr, false);
   if (!row.is_object()) return {};
   std::vector<std::string> names;
   for (const auto& field : row.items()) names.push_back(field.key());
@@ -75,6 +76,7 @@ Result<WithdrawnRows> withdrawn_table_rows(notes::TextFile& file, const notes::R
       return Error{Errc::malformed, "this row does not have one cell for each column"};
     const std::vector<std::string> cells = without_formula_guards(std::move(row.cells()));
     const std::string_view id = without_outer_spaces(cells[place]);
+    if (id.contains("\uFFFD")) found.has_patient_field = false;
     found.has_rows_without_id |= id.empty();
     if (withdrawn.has_id(id))
       found.lines.insert_range(std::views::iota(row.line(), row.last_line() + 1));
@@ -91,8 +93,9 @@ Result<WithdrawnRows> find_withdrawn_rows(const std::filesystem::path& file,
                                           const WithdrawnPatients& withdrawn) {
   if (file.extension() == ".jsonl") return withdrawn_json_rows(file, reading.patient, withdrawn);
   HIPPOCRYPT_TRY(auto input, notes::InputFile::from_path(file));
-  auto text = notes::TextFile::open(std::move(input));
-  if (!text || text->is_decoded()) return WithdrawnRows{};
+  // A patient's rows must go even if the encoding is unknown. They are removed as lines of bytes.
+  auto text = notes::TextFile::open(std::move(input), {notes::decoding_of(reading).encoding, true});
+  if (!text || !notes::extends_ascii(text->encoding())) return WithdrawnRows{};
   const notes::NoteFormat format = notes::find_format(*text);
   if (format == notes::NoteFormat::json_lines)
     return withdrawn_json_rows(file, reading.patient, withdrawn);

@@ -13,11 +13,12 @@ namespace hippocrypt::federation {
 struct WithdrawnRows {
   std::set<std::size_t> lines = {};  ///< that these rows take, from 1
   char line_end = '\n';
-  bool has_patient_field = false;  ///< It is false for a file of any other format.
+  bool has_patient_field = false;  ///< It is false for another format, or unreadable IDs.
   bool has_rows_without_id = false;
 };
 
-/// Of `reading`, only `patient` and `quotes` count. Errors: those of InputFile::from_path.
+/// Of `reading`, only `patient`, `encoding` and `quotes` count. Errors: those of
+/// InputFile::from_path.
 Result<WithdrawnRows> find_withdrawn_rows(const std::filesystem::path& file,
                                           const notes::ReadOptions& reading,
                                           const WithdrawnPatients& withdrawn);

@@ -37,29 +37,49 @@ bool is_empty_tar(std::string_view bytes) {
          bytes.find_first_not_of('\0') == std::string_view::npos;
 }
 
+/// Returns the `count` bytes before `end`, or fewer at the start, or none if they cannot be read.
+std::string bytes_before(const InputFile& file, std::uint64_t end, std::size_t count) {
+  count = std::min<std::uint64_t>(end, count);
+  const auto in = file.open();
+  if (!in || !(*in)->seek(end - count)) return {};
+  std::string bytes;
+  while (bytes.size() < count) {
+    const Result<bool> is_more = (*in)->read_piece(bytes);
+    if (!is_more || !*is_more) return {};
+  }
+  return bytes.substr(0, count);
+}
+
+std::size_t zip_number(std::string_view record, std::size_t at) {
+  return static_cast<unsigned char>(record[at]) + 256U * static_cast<unsigned char>(record[at + 1]);
+}
+
 /// Returns a zip's size without its comment. That may have 64 kB, but libarchive looks for the
 /// record before it only in the last 16 kB.
 std::optional<std::uint64_t> zip_size_before_comment(const InputFile& file) {
   constexpr std::size_t record_bytes = 22, longest_comment = 0xFFFF;
   const std::uint64_t size = file.size().value_or(0);
-  if (size < record_bytes) return file.size();
-  const std::size_t wanted = std::min<std::uint64_t>(size, record_bytes + longest_comment);
-  const auto in = file.open();
-  if (!in || !(*in)->seek(size - wanted)) return size;
-  std::string tail;
-  while (tail.size() < wanted) {
-    const Result<bool> is_more = (*in)->read_piece(tail);
-    if (!is_more || !*is_more) return size;
-  }
-  for (std::size_t comment = 0; comment + record_bytes <= wanted; ++comment) {
-    const auto record = std::string_view{tail}.substr(wanted - comment - record_bytes);
-    const auto byte = [&](std::size_t at) -> std::size_t {
-      return static_cast<unsigned char>(record[at]);
-    };
-    if (record.starts_with("PK\x05\x06") && byte(20) + 256 * byte(21) == comment)
+  const std::string tail = bytes_before(file, size, record_bytes + longest_comment);
+  for (std::size_t comment = 0; comment + record_bytes <= tail.size(); ++comment) {
+    const auto record = std::string_view{tail}.substr(tail.size() - comment - record_bytes);
+    if (record.starts_with("PK\x05\x06") && zip_number(record, 20) == comment)
       return size - comment;
   }
-  return size;
+  return file.size();
+}
+
+/// Reads an entry's name from the header that ends at `end`, since libarchive drops a name that is
+/// wrongly flagged as UTF-8. Returns "" if there is no such header.
+std::string stored_zip_name(const InputFile& file, std::uint64_t end) {
+  constexpr std::size_t fixed_bytes = 30;
+  const std::string bytes = bytes_before(file, end, 2 * max_entry_name_bytes);
+  for (std::size_t size = fixed_bytes; size <= bytes.size(); ++size) {
+    const auto header = std::string_view{bytes}.substr(bytes.size() - size);
+    const std::size_t name = zip_number(header, 26), extra = zip_number(header, 28);
+    if (header.starts_with("PK\x03\x04") && fixed_bytes + name + extra == size)
+      return std::string{header.substr(fixed_bytes, name)};
+  }
+  return {};
 }
 
 /// libarchive converts names to the thread's locale, and loses those that do not fit into it.
@@ -96,7 +116,7 @@ class LibarchiveReader final : public ArchiveReader {
   LibarchiveReader(std::unique_ptr<ByteStream> in, const InputFile& file, bool is_zip)
       : input_{std::move(in), file.name(), is_zip ? zip_size_before_comment(file) : std::nullopt,
                is_zip ? "zip archive" : "tar archive"},
-        size_{file.size()},
+        file_{file},
         is_zip_{is_zip} {}
 
   Status start(std::string_view first_piece) {
@@ -138,7 +158,7 @@ class LibarchiveReader final : public ArchiveReader {
     is_entry_read_ = count == 0;
     unpacked_ += count;
     HIPPOCRYPT_TRY_VOID(
-        check_unpacked(input_.name(), size_.value_or(input_.position()), unpacked_));
+        check_unpacked(input_.name(), file_.size().value_or(input_.position()), unpacked_));
     return count;
   }
 
@@ -152,8 +172,11 @@ class LibarchiveReader final : public ArchiveReader {
       return refusal(Errc::unsupported,
                      "the archive is encrypted; unpack it with its password, and name the folder");
     }
-    const char* const name = archive_entry_pathname(header);
-    if (name == nullptr || archive_entry_size(header) < 0) return input_.failure();
+    const char* const decoded = archive_entry_pathname(header);
+    const auto end = static_cast<std::uint64_t>(archive_filter_bytes(input_.handle(), 0));
+    const std::string name = decoded != nullptr ? decoded : stored_zip_name(file_, end);
+    if ((decoded == nullptr && name.empty()) || archive_entry_size(header) < 0)
+      return input_.failure();
     const char* target = archive_entry_hardlink(header);
     if (target == nullptr) target = archive_entry_symlink(header);
     entry_ = {archive_entry_type(header), name, target == nullptr ? "" : target,
@@ -176,7 +199,7 @@ class LibarchiveReader final : public ArchiveReader {
                                  max_entry_name_bytes));
     }
     declared_ += entry_.size;
-    return check_unpacked(input_.name(), size_.value_or(max_unpacked_bytes), declared_);
+    return check_unpacked(input_.name(), file_.size().value_or(max_unpacked_bytes), declared_);
   }
 
   /// libarchive lacks Deflate64, and lets LZMA, xz and PPMd entries demand any amount of memory.
@@ -199,7 +222,7 @@ class LibarchiveReader final : public ArchiveReader {
   }
 
   LibarchiveInput input_;
-  std::optional<std::uint64_t> size_;
+  InputFile file_;
   bool is_zip_;
   ArchiveEntry entry_;
   std::size_t entries_ = 0;

@@ -1,134 +1,154 @@
 #include "task/notes/reading/encoding.hpp"
 
+#include <fmt/format.h>
 #include <iconv.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
+#include <cstdint>
+#include <map>
 #include <utility>
 
-#include "base/ascii_prefix.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-bool is_latin_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+/// Lists names that iconv lacks, in capitals and without punctuation, and names whose users write
+/// a superset.
+constexpr std::pair<std::string_view, std::string_view> encoding_aliases[] = {
+    {"", "ASCII USASCII ISOIR6 UNICODE"},
+    {"UTF-8", "UTF8 UTF8SIG UNICODEUTF8 CP65001"},
+    {"UTF-16", "UTF16 UNICODEUTF16"},
+    {"UTF-16LE", "UTF16LE"},
+    {"UTF-16BE", "UTF16BE"},
+    {"UTF-32", "UTF32 UNICODEUTF32"},
+    {"CP1252", "ISO88591 88591 LATIN1 ISOIR100 ANSI"},
+    {"CP932", "SHIFTJIS SJIS XSJIS ISOIR14"},
+    {"ISO-2022-JP-2", "ISOIR87 ISOIR159"},
+    {"GB18030", "GB2312 GB180302000"},
+    {"CP949", "EUCKR KSX1001 KSC56011987"},
+    {"EUC-TW", "CNS116431992"},
+    {"CP950", "BIG5"},
+    {"MACINTOSH", "MACROMAN XMACROMAN"},
+    {"ISO-8859-8", "ISO88598I"},
+};
 
-/// Symbols of Windows-1252 that never stand between two letters, and are letters in the code pages
-/// of Central Europe.
-bool is_odd_symbol(std::uint8_t byte) {
-  constexpr std::string_view odd = "\xA1\xA3\xA5\xA6\xAA\xAF\xB1\xB3\xB6\xB9\xBA\xBC\xBE\xBF";
-  return odd.find(static_cast<char>(byte)) != std::string_view::npos;
-}
+constexpr std::pair<std::string_view, std::string_view> byte_order_marks[] = {
+    {"\xEF\xBB\xBF", "UTF-8"},
+    {{"\xFF\xFE\0\0", 4}, "UTF-32LE"},
+    {{"\0\0\xFE\xFF", 4}, "UTF-32BE"},
+    {"\xFF\xFE", "UTF-16LE"},
+    {"\xFE\xFF", "UTF-16BE"}};
 
 }  // namespace
 
-std::string_view to_string(Encoding encoding) {
-  constexpr std::string_view names[] = {"UTF-8", "UTF-16", "UTF-16", "Windows-1252"};
-  return names[static_cast<std::size_t>(encoding)];
-}
-
-Encoding encoding_of_start(std::string_view bytes) {
-  if (bytes.starts_with("\xFF\xFE")) return Encoding::utf16_le;
-  if (bytes.starts_with("\xFE\xFF")) return Encoding::utf16_be;
-  std::size_t zeros[2] = {0, 0};
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    if (bytes[i] == '\0') ++zeros[i % 2];
+std::string iconv_name_of(std::string_view name) {
+  std::string plain, spelled;
+  for (const char c : name) {
+    if (is_digit(c) || is_upper(c) || is_lower(c)) plain.push_back(to_upper(c));
+    // A slash would pass options to iconv.
+    if (!is_space(c) && c != '/' && c != '"' && c != '\'') spelled.push_back(to_upper(c));
   }
-  const std::size_t pairs = bytes.size() / 2;
-  if (pairs == 0) return Encoding::utf8;
-  // Of a text with some Latin letters, at least a fifth of the high bytes are zero and no low ones.
-  if (zeros[1] * 5 > pairs && zeros[0] * 50 < pairs) return Encoding::utf16_le;
-  if (zeros[0] * 5 > pairs && zeros[1] * 50 < pairs) return Encoding::utf16_be;
-  return Encoding::utf8;
-}
-
-void EncodingGuess::end_run(char next) {
-  constexpr std::size_t longest_of_accents = 3;  // longer ones are words, as in Cyrillic
-  const bool is_foreign = run_ > longest_of_accents ||
-                          (has_symbol_ && is_latin_letter(before_run_) && is_latin_letter(next));
-  if (run_ > 0) ++(is_foreign ? foreign_ : accents_);
-  run_ = 0;
-  has_symbol_ = false;
-}
-
-void EncodingGuess::add_high(std::uint8_t byte) {
-  has_undefined_ |= byte == 0x81 || byte == 0x8D || byte == 0x8F || byte == 0x90 || byte == 0x9D;
-  if (following_ > 0 && byte < 0xC0) {
-    if (--following_ == 0) ++characters_;
-    return;
-  }
-  if (following_ > 0) ++run_;  // the character that this byte broke off
-  following_ = byte < 0xC2 || byte > 0xF4 ? 0 : byte < 0xE0 ? 1 : byte < 0xF0 ? 2 : 3;
-  if (following_ > 0) return;
-  ++run_;
-  has_symbol_ |= is_odd_symbol(byte);
-}
-
-void EncodingGuess::add(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const std::size_t plain = ascii_prefix(bytes);
-    if (plain > 0) {
-      if (std::exchange(following_, 0) > 0) ++run_;
-      end_run(bytes.front());
-      before_run_ = bytes[plain - 1];
-      bytes.remove_prefix(plain);
-      continue;
+  if (plain.empty()) return {};
+  for (auto [iconv_name, aliases] : encoding_aliases) {
+    while (!aliases.empty()) {
+      if (cut_at(aliases, ' ') == plain) return std::string{iconv_name};
     }
-    add_high(static_cast<std::uint8_t>(bytes.front()));
-    bytes.remove_prefix(1);
   }
+  if (plain.starts_with("8859")) return "ISO-8859-" + plain.substr(4);
+  if (plain.starts_with("WINDOWS12")) return "CP" + plain.substr(7);
+  return spelled;
 }
 
-Encoding EncodingGuess::result() {
-  if (std::exchange(following_, 0) > 0) ++run_;
-  end_run(' ');
-  const bool is_plain =
-      accents_ > 0 && !has_undefined_ && characters_ * 10 <= accents_ && foreign_ * 10 <= accents_;
-  return is_plain ? Encoding::windows_1252 : Encoding::utf8;
-}
-
-Iconv open_iconv(const char* charset) {
-  void* const state = ::iconv_open("UTF-8", charset);
-  return {reinterpret_cast<std::intptr_t>(state) == -1 ? nullptr : state, ::iconv_close};
-}
-
-Result<Decoder> Decoder::create(Encoding from) {
-  constexpr const char* names[] = {"UTF-8", "UTF-16LE", "UTF-16BE", "CP1252"};
-  const char* const name = names[static_cast<std::size_t>(from)];
-  Iconv state = open_iconv(name);
-  if (!state) {
-    return Error{Errc::unsupported, std::string{"this system cannot read "} + name +
-                                        ", as its C library has no module for it; save as UTF-8"};
+std::string_view marked_encoding(std::string_view bytes) {
+  for (const auto& [mark, encoding] : byte_order_marks) {
+    if (bytes.starts_with(mark)) return encoding;
   }
-  return Decoder{std::move(state), from == Encoding::windows_1252 ? 1U : 2U};
+  return {};
 }
 
-void Decoder::add(std::string_view bytes, std::string& out) {
-  waiting_.append(bytes);
-  char* from = waiting_.data();
-  std::size_t left = waiting_.size();
-  while (left > 0) {
+Result<Decoder> Decoder::create(std::string_view encoding) {
+  const std::string name = iconv_name_of(encoding);
+  Decoder decoder;
+  if (name.empty() || name == "UTF-8") return decoder;
+  void* const state = ::iconv_open("UTF-8", name.c_str());
+  if (reinterpret_cast<std::intptr_t>(state) == -1) {
+    return Error{Errc::unsupported,
+                 fmt::format("this system cannot read the charset '{}'; export the text as UTF-8",
+                             shown(encoding))};
+  }
+  decoder.iconv_ = {state, ::iconv_close};
+  if (name.starts_with("UTF-16")) decoder.unit_ = 2;
+  if (name.starts_with("UTF-32")) decoder.unit_ = 4;
+  return decoder;
+}
+
+std::string Decoder::convert(bool are_last) {
+  std::string text;
+  const auto step = [&](char** from, std::size_t* left) {
     char piece[4096];
     char* to = piece;
     std::size_t room = sizeof piece;
-    const std::size_t done = ::iconv(state_.get(), &from, &left, &to, &room);
+    const std::size_t done = ::iconv(iconv_.get(), from, left, &to, &room);
     const int problem = done == static_cast<std::size_t>(-1) ? errno : 0;
-    out.append(piece, sizeof piece - room);
-    if (problem == EINVAL) break;  // a character that the next bytes complete
-    if (problem == EILSEQ) {
-      out.push_back('\xFF');
-      const std::size_t skipped = std::min(unit_, left);
-      from += skipped;
-      left -= skipped;
-    }
+    text.append(piece, sizeof piece - room);
+    return problem;
+  };
+  char* from = waiting_.data();
+  std::size_t left = waiting_.size();
+  while (left > 0) {
+    const int problem = step(&from, &left);
+    if (problem == EINVAL && !are_last) break;  // The next bytes complete the character.
+    if (problem == 0 || problem == E2BIG) continue;
+    text.push_back('\xFF');
+    const std::size_t skipped = std::min(unit_, left);
+    from += skipped;
+    left -= skipped;
   }
   waiting_.erase(0, waiting_.size() - left);
+  // This writes a letter that waits for an accent, and resets the state.
+  if (are_last) step(nullptr, nullptr);
+  return text;
 }
 
-void Decoder::finish(std::string& out) {
-  if (!waiting_.empty()) out.push_back('\xFF');
-  waiting_.clear();
+std::string Decoder::decode(std::string_view bytes, bool are_last) {
+  waiting_.append(bytes);
+  std::string text = iconv_ ? convert(are_last) : std::exchange(waiting_, {});
+  if (!iconv_ && !are_last) {
+    waiting_ = text.substr(text.size() - unfinished_utf8_suffix(text));
+    text.resize(text.size() - waiting_.size());
+  }
+  constexpr std::string_view mark = "\uFEFF";
+  if (is_at_start_ && text.starts_with(mark)) text.erase(0, mark.size());
+  is_at_start_ = are_last;
+  return text;
+}
+
+Result<std::string> decode_bytes(std::string_view bytes, std::string_view encoding) {
+  std::string name{marked_encoding(bytes)};
+  if (name.empty()) name = iconv_name_of(encoding);
+  if (name == "UTF-16" || name == "UTF-32") name += bytes.starts_with('\0') ? "BE" : "LE";
+  // Decoders stay open, because opening one loads a module.
+  constexpr std::size_t most_open = 64;
+  thread_local std::map<std::string, Decoder> open;
+  if (!open.contains(name)) {
+    if (open.size() == most_open) open.clear();
+    HIPPOCRYPT_TRY(Decoder decoder, Decoder::create(name));
+    open.emplace(name, std::move(decoder));
+  }
+  return open.at(name).decode(bytes, true);
+}
+
+Result<std::string> to_utf8(std::string_view bytes, std::string_view encoding) {
+  HIPPOCRYPT_TRY(const std::string text, decode_bytes(bytes, encoding));
+  return replace_invalid_utf8(text).text;
+}
+
+bool extends_ascii(std::string_view encoding) {
+  const Result<std::string> text = decode_bytes("a\n", encoding);
+  return text && *text == "a\n";
 }
 
 }  // namespace hippocrypt::notes

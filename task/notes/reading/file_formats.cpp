@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "task/notes/reading/clinical_readers.hpp"
 #include "task/notes/reading/foreign_formats.hpp"
 #include "task/notes/reading/markup.hpp"
@@ -60,6 +59,13 @@ Result<std::string> read_all_pieces(TextFile& file) {
   return text;
 }
 
+void report_encoding(const TextFile& file, NoteFileReport& report) {
+  if (!file.is_decoded()) return;
+  report.encoding = file.encoding().starts_with("UTF-16") ? "UTF-16" : file.encoding();
+}
+
+bool begins_rtf(std::string_view start) { return find_markup(start) == Markup::rtf; }
+
 }  // namespace
 
 NoteFormat find_format(const TextFile& file) { return format_row_of(file).format; }
@@ -69,8 +75,10 @@ Status read_export(const Unwrapped& input, NoteSource& source) {
     source.report.format = NoteFormat::workbook;
     return read_workbook_notes(input.file, source);
   }
-  HIPPOCRYPT_TRY(TextFile file, TextFile::open(input.file));
   const ReadOptions& options = source.options();
+  const auto is_hl7 = [](std::string_view start) { return begins_hl7(after_spaces(start)); };
+  HIPPOCRYPT_TRY(TextFile file,
+                 TextFile::open(input.file, decoding_of(options), max_note_file_bytes, is_hl7));
   // It holds no notes, and so has no row among their formats.
   if (begins_naaccr(file.start())) return read_naaccr_rows(file, source);
   const FormatRow& row = format_row_of(file, options.has_first_rules());
@@ -78,7 +86,7 @@ Status read_export(const Unwrapped& input, NoteSource& source) {
     HIPPOCRYPT_TRY_VOID(refuse_annotations(input.file.name(), file.start()));
   if (!row.is_certain) HIPPOCRYPT_TRY_VOID(refuse_markup(input.file.name(), file.start()));
   source.report.format = row.format;
-  if (file.encoding() != Encoding::utf8) source.report.encoding = file.encoding();
+  report_encoding(file, source.report);
   return row.read(file, source);
 }
 
@@ -89,18 +97,20 @@ bool is_named_as_export(std::string_view file_name) {
       [&name](std::string_view ending) { return name.ends_with(ending); });
 }
 
-Result<FileSurvey> survey_file(const InputFile& input, bool has_first_rules) {
+Result<FileSurvey> survey_file(const InputFile& input, const ReadOptions& options) {
   using Kind = FileSurvey::Kind;
+  const bool has_first_rules = options.has_first_rules();
   HIPPOCRYPT_TRY(std::string bytes, input.read_start(max_note_line_bytes + 1));
   const bool is_whole = bytes.size() <= max_note_line_bytes;
   HIPPOCRYPT_TRY(TextFile file,
-                 TextFile::open(InputFile::from_bytes(input.name(), std::move(bytes))));
+                 TextFile::open(InputFile::from_bytes(input.name(), std::move(bytes)),
+                                {decoding_of(options).encoding, true}));
   const FormatRow& row = format_row_of(file, has_first_rules);
   if (row.is_certain) return FileSurvey{Kind::notes, row.format};
   if (!has_first_rules && !file.start().starts_with('{'))
     HIPPOCRYPT_TRY_VOID(refuse_annotations(input.name(), file.start()));
-  HIPPOCRYPT_TRY(const std::string raw, read_all_pieces(file));
-  const std::string_view start = after_spaces(raw);
+  HIPPOCRYPT_TRY(const std::string text, read_all_pieces(file));
+  const std::string_view start = after_spaces(text);
   if (start.empty() && is_whole) return FileSurvey{Kind::blank};
   if (!refuse_markup({}, start)) {
     if (start.starts_with('{')) return FileSurvey{Kind::text};  // RTF
@@ -109,34 +119,24 @@ Result<FileSurvey> survey_file(const InputFile& input, bool has_first_rules) {
         head.find("<html") != std::string::npos || head.find("<!doctype html") != std::string::npos;
     return FileSurvey{is_html ? Kind::web_page : Kind::other_xml};
   }
-  Utf8Repairer repairer{file.encoding()};
-  HIPPOCRYPT_TRY(const std::string_view text, repairer.repair(raw));
-  if (raw.size() > piece_bytes) {  // a table's header is sought only at the start
-    HIPPOCRYPT_TRY(file, TextFile::open(InputFile::from_bytes(input.name(), file.start())));
+  if (text.size() > piece_bytes) {  // a table's header is sought only at the start
+    HIPPOCRYPT_TRY(file,
+                   TextFile::open(InputFile::from_bytes(input.name(), file.start()), {"UTF-8"}));
   }
-  const bool has_notes =
-      (!is_whole && begins_json_records(after_spaces(text))) || holds_many_notes(file, text);
+  const bool has_notes = (!is_whole && begins_json_records(start)) || holds_many_notes(file, text);
   return FileSurvey{has_notes ? Kind::notes : Kind::text, row.format};
 }
 
-Result<std::string> read_single_text(const InputFile& input, std::size_t limit_bytes,
-                                     bool converts_markup, NoteFileReport& report) {
-  HIPPOCRYPT_TRY(TextFile file, TextFile::open(input, limit_bytes));
+Result<std::string> read_single_text(const InputFile& input, const Decoding& decoding,
+                                     std::size_t limit_bytes, bool converts_markup,
+                                     NoteFileReport& report) {
+  HIPPOCRYPT_TRY(TextFile file, TextFile::open(input, decoding, limit_bytes,
+                                               converts_markup ? begins_rtf : nullptr));
   HIPPOCRYPT_TRY(std::string text, read_all_pieces(file));
-  if (valid_utf8_prefix(text) == text.size()) {
-    if (file.encoding() != Encoding::utf8) report.encoding = file.encoding();
-    return text;
-  }
-  if (converts_markup && find_markup(text) != Markup::none) {
+  if (file.encoding().empty())
     HIPPOCRYPT_TRY_VOID(in_file(input.name(), convert_markup(text, report)));
-    return text;
-  }
-  if (file.encoding() != Encoding::utf8) report.encoding = file.encoding();
-  Utf8Repairer repairer{file.encoding()};
-  HIPPOCRYPT_TRY(const std::string_view repaired, repairer.repair(text));
-  report.invalid_utf8_lines += repairer.repairs().lines;
-  report.replaced_sequences += repairer.repairs().lost_characters;
-  return std::string{repaired};
+  report_encoding(file, report);
+  return text;
 }
 
 }  // namespace hippocrypt::notes

@@ -35,12 +35,12 @@ struct FileSurvey {
 };
 
 /// Looks at as much of the file as a single note may have. Errors: those of TextFile::open.
-Result<FileSurvey> survey_file(const InputFile& input, bool has_first_rules = false);
+Result<FileSurvey> survey_file(const InputFile& input, const ReadOptions& options);
 
-/// Returns a whole file as UTF-8. RTF and HTML name their own character set, so a file of theirs
-/// that is not UTF-8 is converted to text at once, if `converts_markup`. Errors: those of
-/// TextFile::open and convert_markup.
-Result<std::string> read_single_text(const InputFile& input, std::size_t limit_bytes,
-                                     bool converts_markup, NoteFileReport& report);
+/// Returns a whole file as UTF-8. RTF names the encoding of each font, so a file that is not UTF-8
+/// is converted at once, if `converts_markup`. Errors: those of TextFile::open and convert_markup.
+Result<std::string> read_single_text(const InputFile& input, const Decoding& decoding,
+                                     std::size_t limit_bytes, bool converts_markup,
+                                     NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

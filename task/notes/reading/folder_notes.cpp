@@ -23,8 +23,9 @@ void clean_line_ends(std::string& text) {
 }
 
 Status take_folder_text(const Unwrapped& input, Note note, NoteSource& source) {
-  HIPPOCRYPT_TRY(note.text, read_single_text(input.file, max_note_line_bytes,
-                                             source.options().markup != "keep", source.report));
+  HIPPOCRYPT_TRY(note.text,
+                 read_single_text(input.file, decoding_of(source.options()), max_note_line_bytes,
+                                  source.options().markup != "keep", source.report));
   if (!source.options().is_verbatim) {
     clean_line_ends(note.text);
   } else if (!is_blank(note.text) && find_markup(note.text) == Markup::none) {
@@ -40,9 +41,12 @@ Status take_annotated_text(const InputFile& file, std::string_view path, Note no
   const TreeFile& beside = *tree.find(annotations_path(path));
   HIPPOCRYPT_TRY(const InputFile annotations,
                  tree.open(beside, name_in_messages(source, beside.path, note.line)));
-  HIPPOCRYPT_TRY(note.text, read_single_text(file, max_note_line_bytes, false, source.report));
-  HIPPOCRYPT_TRY(const std::string lines,
-                 read_single_text(annotations, max_note_line_bytes, false, source.report));
+  const Decoding decoding = decoding_of(source.options());
+  HIPPOCRYPT_TRY(note.text,
+                 read_single_text(file, decoding, max_note_line_bytes, false, source.report));
+  HIPPOCRYPT_TRY(
+      const std::string lines,
+      read_single_text(annotations, decoding, max_note_line_bytes, false, source.report));
   return in_file(annotations.name(), take_brat_document({std::move(note), lines}, source));
 }
 
@@ -71,8 +75,8 @@ Status read_origin_files(const FileTree& tree, NoteSource& source) {
     if (file_name_of(item.path) != origin_file_name) continue;
     HIPPOCRYPT_TRY(const InputFile file, tree.open(item, source.path / origin_file_name));
     NoteFileReport unused;
-    HIPPOCRYPT_TRY(const std::string text,
-                   read_single_text(file, max_note_line_bytes, false, unused));
+    HIPPOCRYPT_TRY(const std::string text, read_single_text(file, {.is_lenient = true},
+                                                            max_note_line_bytes, false, unused));
     find_origin_marks(text, source.report.origins);
   }
   std::erase_if(source.report.ignored_files,

@@ -50,6 +50,7 @@ Result<NoteTableLayout> find_text_table(TextFile& file, NoteSource& source, Tabl
     TableHeader header = note_header_among(rows, source.catalogue.finder());
     dialect.columns = header.columns.size();
     if (is_better_split(header, best.header)) best = {dialect, std::move(header)};
+    return best.header.known > 0;
   };
   HIPPOCRYPT_TRY_VOID(try_separators(file, {.quotes = quotes}, compare));
   if (auto columns = negex_columns(file.start()); !columns.empty() && best.header.known < 2) {
@@ -86,7 +87,6 @@ Status take_text_rows(TextFile& file, const NoteTableLayout& table, NoteSource& 
     HIPPOCRYPT_TRY_VOID(source.at(rows.line(), records.add(rows.cells(), rows.line(), *choice)));
   }
   source.report.lines += rows.lines().number();
-  source.add(rows.lines().repairs());
   HIPPOCRYPT_TRY_VOID(source.at(rows.line(), records.flush()));
   return check.finish();
 }
@@ -98,6 +98,7 @@ bool is_note_table(TextFile& file) {
   bool has_header = false;
   const auto look = [&](const TableDialect&, std::span<LeadingRow> rows) {
     has_header = has_header || note_header_among(rows, finder).known > 1;
+    return has_header;
   };
   return try_separators(file, {}, look, false) && has_header;
 }

@@ -1,13 +1,95 @@
 #include "task/notes/reading/text_file.hpp"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 
+#include "base/ascii_prefix.hpp"
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "task/notes/reading/foreign_formats.hpp"
+#include "task/notes/reading/option_help.hpp"
 
 namespace hippocrypt::notes {
+namespace {
+
+/// Describes a text up to its first byte that is not UTF-8.
+struct Utf8Scan {
+  bool is_valid = true;
+  bool has_letters = false;  // beyond ASCII
+  std::size_t line_feeds = 0, returns = 0;
+
+  void add(std::string_view piece) {
+    if (!is_valid) return;
+    const std::string_view valid = piece.substr(0, valid_utf8_prefix(piece));
+    is_valid = valid.size() == piece.size();
+    has_letters = has_letters || ascii_prefix(valid) < valid.size();
+    line_feeds += static_cast<std::size_t>(std::ranges::count(valid, '\n'));
+    if (line_feeds == 0) returns += static_cast<std::size_t>(std::ranges::count(valid, '\r'));
+  }
+  std::size_t line() const { return 1 + (line_feeds > 0 ? line_feeds : returns); }
+};
+
+Result<Utf8Scan> scan_text_file(const InputFile& input, std::string_view encoding,
+                                std::size_t limit_bytes, bool stops_at_damage) {
+  HIPPOCRYPT_TRY(const auto in, input.open());
+  Result<Decoder> decoder = Decoder::create(encoding);
+  if (!decoder)
+    return decoder.error().with_detail(input.name().string() + ": " + decoder.error().detail);
+  Utf8Scan scan;
+  std::size_t total = 0;
+  for (bool is_more = true; is_more && (scan.is_valid || !stops_at_damage);) {
+    std::string bytes;
+    HIPPOCRYPT_TRY(is_more, in->read_piece(bytes));
+    total += bytes.size();
+    if (total > limit_bytes) {
+      return Error{Errc::limit_exceeded,
+                   fmt::format("{}: unpacks to more than the limit of {} bytes; split the file",
+                               input.name().string(), limit_bytes)};
+    }
+    scan.add(decoder->decode(bytes, !is_more));
+  }
+  return scan;
+}
+
+/// Errors: malformed (UTF-16 that neither a mark nor the user names, which could pass for UTF-8).
+Result<std::string> choose_encoding(std::string_view start, const Utf8Scan& as_utf8,
+                                    const Decoding& decoding) {
+  if (const auto marked = marked_encoding(start); !marked.empty()) return std::string{marked};
+  const std::string named = iconv_name_of(decoding.encoding);
+  if (const std::string wide{unmarked_utf16(start)}; !wide.empty()) {
+    if (decoding.is_lenient || named == wide || named == "UTF-16") return wide;
+    if (named == "UTF-8" || named.starts_with("UTF-32")) return named;
+    return Error{Errc::malformed,
+                 "this is not UTF-8, but seems to be UTF-16 without a byte order mark; save the "
+                 "file as UTF-8, or name its encoding: " +
+                     how_to_set("encoding", lower(wide))};
+  }
+  if (!as_utf8.is_valid) {
+    if (std::string declared = declared_encoding(start); !declared.empty()) return declared;
+  } else if (as_utf8.has_letters || !extends_ascii(named)) {
+    return std::string{"UTF-8"};  // Plain ASCII goes on, as ISO-2022-JP looks like it.
+  }
+  return named.empty() || named == "UTF-8" ? "UTF-8" : decoding.encoding;
+}
+
+Error wrong_encoding(std::string_view encoding, const Utf8Scan& scan) {
+  const std::string flag = how_to_set("encoding", "windows-1252");
+  if (encoding == "UTF-8" && !scan.has_letters) {
+    return {Errc::malformed,
+            "the text is not UTF-8; save the file as UTF-8, or name its encoding, which for "
+            "Excel's CSV in a Western language is " +
+                flag};
+  }
+  return {Errc::malformed,
+          fmt::format("the text is not {} here, so it is damaged or has another encoding; correct "
+                      "this place, export the file again as UTF-8, or name the encoding of the "
+                      "whole file, such as {}",
+                      shown(encoding), flag)};
+}
+
+}  // namespace
 
 bool append_piece(std::istream& in, std::string& text) {
   const std::size_t before = text.size();
@@ -17,89 +99,95 @@ bool append_piece(std::istream& in, std::string& text) {
   return text.size() > before;
 }
 
-Result<TextFile> TextFile::open(InputFile input, std::size_t limit_bytes) {
-  TextFile file{std::move(input)};
-  HIPPOCRYPT_TRY_VOID(file.find_encoding(limit_bytes));
-  HIPPOCRYPT_TRY_VOID(file.rewind());
-  HIPPOCRYPT_TRY_VOID(file.read_piece(file.start_));
-  HIPPOCRYPT_TRY_VOID(file.rewind());
-  return file;
+Status check_encoding(const Decoding& decoding) {
+  if (decode_bytes({}, decoding.encoding)) return {};
+  return Error{
+      Errc::invalid_config,
+      fmt::format("there is no encoding '{}'; give a name that `iconv -l` lists, such as {}",
+                  shown(decoding.encoding), how_to_set("encoding", "windows-1252"))};
 }
 
-Status TextFile::find_encoding(std::size_t limit_bytes) {
-  HIPPOCRYPT_TRY(const auto in, input_.open());
-  std::string bytes;
-  HIPPOCRYPT_TRY_VOID(in->read_piece(bytes));
-  HIPPOCRYPT_TRY_VOID(refuse_binary(input_.name(), bytes));
-  if (const auto size = input_.size(); size && *size > limit_bytes) {
+std::string_view unmarked_utf16(std::string_view start) {
+  start = start.substr(0, 4096);
+  std::size_t controls[2] = {0, 0};
+  for (std::size_t i = 0; i < start.size(); ++i) {
+    if (static_cast<unsigned char>(start[i]) < '\t') ++controls[i % 2];
+  }
+  const auto [fewer, more] = std::minmax(controls[0], controls[1]);
+  if (more < 2 || more * 20 <= start.size() || fewer * 3 >= more * 2) return {};
+  return controls[1] > controls[0] ? "UTF-16LE" : "UTF-16BE";
+}
+
+std::string declared_encoding(std::string_view start) {
+  static const RE2 declaration{
+      R"((?is)^\s*(?:<\?xml[^>]*encoding|(?:<(?:!doctype|html|head).*?)?<meta[^>]*charset))"
+      R"(\s*=\s*["']?([\w.:-]+))",
+      RE2::Latin1};
+  std::string name;
+  RE2::PartialMatch(std::string{start.substr(0, 4096)}, declaration, &name);
+  // Programs that hold XML in a string often declare UTF-16 and then save other bytes.
+  return lower(name).starts_with("utf") || iconv_name_of(name).empty() ? "" : name;
+}
+
+Result<std::string> decode_part(std::string_view bytes, std::string_view declared,
+                                Decoding decoding) {
+  if (decoding.is_lenient) decoding.encoding = "CP1252";  // as for the runs of release 0.6.0
+  std::string encoding = iconv_name_of(declared);
+  if (encoding.empty() || (encoding == "UTF-8" && !decoding.is_lenient)) {
+    Utf8Scan as_utf8;
+    as_utf8.add(bytes);
+    HIPPOCRYPT_TRY(encoding, choose_encoding(bytes, as_utf8, decoding));
+  }
+  if (decoding.is_lenient) return to_utf8(bytes, encoding);
+  HIPPOCRYPT_TRY(std::string text, decode_bytes(bytes, encoding));
+  if (valid_utf8_prefix(text) < text.size()) return wrong_encoding(encoding, {});
+  return text;
+}
+
+Result<TextFile> TextFile::open(InputFile input, const Decoding& decoding, std::size_t limit_bytes,
+                                DeclaresParts declares_parts) {
+  HIPPOCRYPT_TRY_VOID(check_encoding(decoding));
+  const std::string name = input.name().string();
+  HIPPOCRYPT_TRY(const std::string start, input.read_start());
+  HIPPOCRYPT_TRY_VOID(refuse_binary(input.name(), start));
+  if (const auto size = input.size(); size && *size > limit_bytes) {
     return Error{Errc::limit_exceeded, fmt::format("{}: {} bytes; the limit is {}; split the file",
-                                                   input_.name().string(), *size, limit_bytes)};
+                                                   name, *size, limit_bytes)};
   }
-  encoding_ = encoding_of_start(bytes);
-  EncodingGuess guess;
-  for (std::size_t total = bytes.size(); !bytes.empty(); total += bytes.size()) {
-    if (total > limit_bytes) {
-      return Error{Errc::limit_exceeded,
-                   fmt::format("{}: unpacks to more than the limit of {} bytes; split the file",
-                               input_.name().string(), limit_bytes)};
-    }
-    if (encoding_ == Encoding::utf8) guess.add(bytes);
-    bytes.clear();
-    HIPPOCRYPT_TRY_VOID(in->read_piece(bytes));
+  HIPPOCRYPT_TRY(Utf8Scan scan, scan_text_file(input, "UTF-8", limit_bytes, true));
+  Result<std::string> encoding = choose_encoding(start, scan, decoding);
+  if (!encoding) return encoding.error().with_detail(name + ":1: " + encoding.error().detail);
+  if (!scan.is_valid || *encoding != "UTF-8") {
+    if (declares_parts != nullptr && declares_parts(start)) encoding->clear();
+    HIPPOCRYPT_TRY(scan, scan_text_file(input, *encoding, limit_bytes, false));
   }
-  if (encoding_ == Encoding::utf8) encoding_ = guess.result();
-  return {};
+  if (!scan.is_valid && !encoding->empty() && !decoding.is_lenient) {
+    const Error wrong = wrong_encoding(*encoding, scan);
+    return wrong.with_detail(fmt::format("{}:{}: {}", name, scan.line(), wrong.detail));
+  }
+  TextFile file{std::move(input)};
+  file.encoding_ = *encoding;
+  HIPPOCRYPT_TRY(file.start_,
+                 encoding->empty() ? Result<std::string>{start} : to_utf8(start, *encoding));
+  return file;
 }
 
 Status TextFile::rewind() {
   in_.reset();
-  decoder_.reset();
-  if (encoding_ == Encoding::utf16_le || encoding_ == Encoding::utf16_be) {
-    HIPPOCRYPT_TRY(decoder_, Decoder::create(encoding_));
-  }
   return {};
 }
 
 Result<bool> TextFile::read_piece(std::string& text) {
-  const bool is_first = in_ == nullptr;
-  if (is_first) {
+  if (in_ == nullptr) {
     HIPPOCRYPT_TRY(in_, input_.open());
+    HIPPOCRYPT_TRY(decoder_, Decoder::create(encoding_));
   }
-  const std::size_t before = text.size();
-  HIPPOCRYPT_TRY(const bool is_more, in_->read_piece(text));
-  if (decoder_) {
-    const std::string bytes = text.substr(before);
-    text.resize(before);
-    if (is_more) {
-      decoder_->add(bytes, text);
-    } else {
-      decoder_->finish(text);
-    }
-  }
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  if (is_first && std::string_view{text}.substr(before).starts_with(byte_order_mark)) {
-    text.erase(before, byte_order_mark.size());
-  }
-  return is_more || text.size() > before;
-}
-
-Result<std::string_view> Utf8Repairer::repair(std::string_view line) {
-  if (std::none_of(line.begin(), line.end(), [](char c) { return (c & 0x80) != 0; })) return line;
-  repaired_.clear();
-  if (encoding_ == Encoding::windows_1252) {
-    if (!windows_) {
-      HIPPOCRYPT_TRY(windows_, Decoder::create(Encoding::windows_1252));
-    }
-    windows_->add(line, repaired_);
-    ++repairs_.lines;
-    return std::string_view{repaired_};
-  }
-  Utf8Text text = replace_invalid_utf8(line);
-  if (text.replaced == 0) return line;
-  repaired_ = std::move(text.text);
-  ++repairs_.lines;
-  repairs_.lost_characters += text.replaced;
-  return std::string_view{repaired_};
+  if (encoding_.empty()) return in_->read_piece(text);
+  std::string bytes;
+  HIPPOCRYPT_TRY(const bool is_more, in_->read_piece(bytes));
+  const std::string piece = replace_invalid_utf8(decoder_.decode(bytes, !is_more)).text;
+  text += piece;
+  return is_more || !piece.empty();
 }
 
 Result<bool> LineSplitter::next() {
@@ -127,15 +215,10 @@ Result<bool> LineSplitter::next() {
 }
 
 Result<bool> LineReader::next() {
-  HIPPOCRYPT_TRY(const bool is_line, lines_.next());
-  if (!is_line) return false;
-  line_ = lines_.line();
-  if (line_.size() > max_note_line_bytes) {
-    return Error{Errc::limit_exceeded, fmt::format("the line has {} bytes; the limit is {}",
-                                                   line_.size(), max_note_line_bytes)};
-  }
-  HIPPOCRYPT_TRY(line_, repairer_.repair(line_));
-  return true;
+  HIPPOCRYPT_TRY(const bool is_line, LineSplitter::next());
+  if (!is_line || line().size() <= max_note_line_bytes) return is_line;
+  return Error{Errc::limit_exceeded, fmt::format("the line has {} bytes; the limit is {}",
+                                                 line().size(), max_note_line_bytes)};
 }
 
 }  // namespace hippocrypt::notes

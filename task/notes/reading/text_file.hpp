@@ -1,15 +1,12 @@
 #pragma once
-// A text file in whatever encoding, line by line as UTF-8. Memory holds one line and one piece.
+// A text file, line by line as UTF-8. Memory holds one line and one piece. A byte order mark
+// decides the encoding. Without one, a file is UTF-8 if it can be, so that our own files are read
+// beside the user's. Otherwise it has the encoding that it declares, or that the user names.
 
 #include <functional>
 #include <istream>
-#include <memory>
-#include <optional>
-#include <string>
-#include <string_view>
 #include <utility>
 
-#include "hippocrypt/result.hpp"
 #include "task/notes/limits.hpp"
 #include "task/notes/reading/encoding.hpp"
 #include "task/notes/reading/input_file.hpp"
@@ -19,55 +16,49 @@ namespace hippocrypt::notes {
 /// Appends the next piece of the stream to `text`; false at the end, and where the stream is bad.
 bool append_piece(std::istream& in, std::string& text);
 
+/// Errors: invalid_config (this system knows no encoding of the name that the user gave).
+Status check_encoding(const Decoding& decoding);
+
+/// Returns "UTF-16LE" or "UTF-16BE" if many of every second byte are control characters, or "".
+std::string_view unmarked_utf16(std::string_view start);
+/// Returns the encoding that XML or HTML declares, unless it is one of Unicode's, or "".
+std::string declared_encoding(std::string_view start);
+
+/// Decodes an attachment or an HL7 segment, for which its format may declare an encoding.
+/// Errors: malformed (the bytes do not have that encoding), unsupported.
+Result<std::string> decode_part(std::string_view bytes, std::string_view declared,
+                                Decoding decoding);
+
 class TextFile {
  public:
-  /// Looks at all bytes once, for the encoding, so that damaged packed data is refused before any
-  /// note is read. Errors: those of ByteStream::read; limit_exceeded (larger than `limit_bytes`);
-  /// unsupported (a PDF or the like, see foreign_formats.hpp).
-  static Result<TextFile> open(InputFile input, std::size_t limit_bytes = max_note_file_bytes);
+  /// Tells by a file's first bytes whether each of its parts declares its own encoding.
+  using DeclaresParts = bool (*)(std::string_view start);
 
-  Encoding encoding() const { return encoding_; }
-  /// Returns whether the file is UTF-16, which read_piece turns into UTF-8.
-  bool is_decoded() const { return decoder_.has_value(); }
-  /// The first characters as UTF-8, without a byte order mark.
+  /// Looks at all bytes, so that a wrong encoding or damaged packed data is refused before any note
+  /// is read. Errors: malformed; those of check_encoding and ByteStream::read; limit_exceeded
+  /// (larger than `limit_bytes`); unsupported (a PDF or the like, see foreign_formats.hpp).
+  static Result<TextFile> open(InputFile input, const Decoding& decoding = {},
+                               std::size_t limit_bytes = max_note_file_bytes,
+                               DeclaresParts declares_parts = nullptr);
+
+  const std::filesystem::path& name() const { return input_.name(); }
+  /// Returns "" if the file is not UTF-8 and declares its parts. Its bytes then come as they are.
+  const std::string& encoding() const { return encoding_; }
+  bool is_decoded() const { return !encoding_.empty() && encoding_ != "UTF-8"; }
+  /// Returns the first characters, without a byte order mark.
   const std::string& start() const { return start_; }
   /// Reading begins again with the first character.
   Status rewind();
-  /// Appends the next piece to `text`: as UTF-8 if the file is UTF-16, otherwise as it is. False
-  /// at the end. Errors: io, unsupported.
+  /// Appends the next piece to `text` as valid UTF-8; false at the end. Errors: io.
   Result<bool> read_piece(std::string& text);
 
  private:
   explicit TextFile(InputFile input) : input_{std::move(input)} {}
-  Status find_encoding(std::size_t limit_bytes);
 
   InputFile input_;
   std::unique_ptr<ByteStream> in_;  // null at the start
-  Encoding encoding_ = Encoding::utf8;
-  std::optional<Decoder> decoder_;  // of UTF-16
-  std::string start_;
-};
-
-struct Repairs {
-  std::size_t lines = 0;            ///< that were not UTF-8
-  std::size_t lost_characters = 0;  ///< that could not be read and became U+FFFD
-};
-
-/// Makes UTF-8 of the lines of a file that may not be.
-class Utf8Repairer {
- public:
-  explicit Utf8Repairer(Encoding encoding) : encoding_{encoding} {}
-
-  /// `line` as UTF-8, valid until the next call and as long as `line` is. UTF-16 has been decoded
-  /// before. Errors: unsupported (no Windows-1252 on this system).
-  Result<std::string_view> repair(std::string_view line);
-  const Repairs& repairs() const { return repairs_; }
-
- private:
-  Encoding encoding_;
-  std::optional<Decoder> windows_;
-  std::string repaired_;
-  Repairs repairs_;
+  std::string encoding_, start_;
+  Decoder decoder_;
 };
 
 /// The lines of bytes that come in pieces, as they are.
@@ -99,23 +90,13 @@ class LineSplitter {
 };
 
 /// The same for a file, as UTF-8 and of at most max_note_line_bytes.
-class LineReader {
+class LineReader : public LineSplitter {
  public:
   explicit LineReader(TextFile& file, char line_end = '\n')
-      : lines_{[&file](std::string& text) { return file.read_piece(text); }, line_end},
-        repairer_{file.encoding()} {}
+      : LineSplitter{[&file](std::string& text) { return file.read_piece(text); }, line_end} {}
 
-  /// Errors: limit_exceeded, io, unsupported.
+  /// Errors: limit_exceeded, io.
   Result<bool> next();
-  std::string_view line() const { return line_; }
-  bool had_return() const { return lines_.had_return(); }
-  std::size_t number() const { return lines_.number(); }
-  const Repairs& repairs() const { return repairer_.repairs(); }
-
- private:
-  LineSplitter lines_;
-  Utf8Repairer repairer_;
-  std::string_view line_;
 };
 
 }  // namespace hippocrypt::notes

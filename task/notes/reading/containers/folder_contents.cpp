@@ -165,8 +165,7 @@ class FileSorter {
   }
 
   Result<SortedFile> sort_text_file(const Unwrapped& input, std::string_view file_name) {
-    HIPPOCRYPT_TRY(const FileSurvey survey,
-                   survey_file(input.file, source_.options().has_first_rules()));
+    HIPPOCRYPT_TRY(const FileSurvey survey, survey_file(input.file, source_.options()));
     switch (survey.kind) {
       case FileSurvey::Kind::blank:
         return SortedFile{FileUse::blank};

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "base/text.hpp"
-#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/encoding.hpp"
 #include "task/notes/reading/markup/plain_text.hpp"
 
 namespace hippocrypt::notes {

@@ -8,7 +8,6 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "task/notes/reading/charset.hpp"
 #include "task/notes/reading/markup.hpp"
 #include "task/notes/reading/markup/html_entities.hpp"
 #include "task/notes/reading/markup/html_tags.hpp"
@@ -269,26 +268,8 @@ std::string HtmlReader::read() && {
   return std::move(out_).finish();
 }
 
-/// Returns the charset that a <meta> or an XML declaration names, or nothing.
-std::string declared_html_charset(std::string_view html) {
-  const std::string start = lower(html.substr(0, 4096));
-  for (const std::string_view key : {"charset=", "encoding="}) {
-    std::string_view rest = start;
-    take_html_until(rest, key);
-    if (rest.starts_with('"') || rest.starts_with('\'')) rest.remove_prefix(1);
-    const std::string_view name = rest.substr(0, rest.find_first_of("\"'; \r\n/>"));
-    // A declaration that can be read as ASCII is wrong about UTF-16.
-    if (!name.empty() && !name.starts_with("utf-16")) return std::string{name};
-  }
-  return {};
-}
-
 }  // namespace
 
-Result<std::string> html_to_text(std::string_view html) {
-  if (valid_utf8_prefix(html) == html.size()) return HtmlReader{html}.read();
-  HIPPOCRYPT_TRY(const std::string decoded, to_utf8(html, declared_html_charset(html)));
-  return HtmlReader{decoded}.read();
-}
+Result<std::string> html_to_text(std::string_view html) { return HtmlReader{html}.read(); }
 
 }  // namespace hippocrypt::notes

@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "task/notes/note_line.hpp"
-#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/encoding.hpp"
 #include "task/notes/reading/markup.hpp"
 #include "task/notes/reading/markup/plain_text.hpp"
 #include "task/notes/reading/markup/rtf_tokens.hpp"
@@ -279,7 +279,8 @@ Status add_beside_rtf(std::string_view text, PlainText& out, bool is_utf8) {
   out.end_block();
   if (has_rtf_words(text)) return RtfReader{out, is_utf8}.read(text, true);
   while (is_space(text.back())) text.remove_suffix(1);
-  HIPPOCRYPT_TRY(const std::string plain, to_utf8(after_spaces(text), ""));
+  HIPPOCRYPT_TRY(const std::string plain,
+                 to_utf8(after_spaces(text), is_utf8 ? "UTF-8" : name_of_code_page(0)));
   out.set_raised(false);
   out.add(plain);
   return {};
