@@ -279,7 +279,7 @@ Status NoteSource::compose(const std::string& form, const std::vector<std::size_
 
 Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t line) {
   NoteOrigin origin;
-  origin.is_cell = report.format == NoteFormat::table || report.format == NoteFormat::workbook;
+  origin.is_cell = has_cells(report.format);
   const auto& names = record.names.empty() ? catalogue.last_names() : record.names;
   if ((options().asked.reads_inputs || options().pairs.has_second_rules) && !record.lacks_answer)
     catalogue.count_pair(choice, names);
@@ -344,6 +344,7 @@ Result<bool> NoteSource::take_without_answer(Record& record, std::size_t line,
   const auto choice = catalogue.finder().choose(record.names);
   if (!choice) return false;
   if (!missing_answer_) missing_answer_ = at(line, missing);
+  if (!has_cells(report.format)) HIPPOCRYPT_TRY_VOID(read_nested_pair(*choice, 0, record, *this));
   HIPPOCRYPT_TRY_VOID(take(*choice, record, line));
   return true;
 }
