@@ -74,9 +74,6 @@ constexpr Finding tool_turns{.key = "tool_turns",
 constexpr Finding tool_conversations{
     "tool_conversations", "conversations that lose most of their text with the results of tools",
     true};
-constexpr Finding python_messages{.key = "python_messages",
-                                  .words = "lists of messages read from Python's notation",
-                                  .differs_in_earlier_run = true};
 constexpr Finding ignored_reasoning{
     "ignored_reasoning", "messages whose reasoning_content or thinking is left out", true};
 constexpr Finding ignored_parts{
@@ -207,8 +204,7 @@ bool begins_with_message(std::string_view json, const ReadOptions& options) {
   return std::ranges::any_of(*fields, is_speaker) && std::ranges::any_of(*fields, is_content);
 }
 
-Result<bool> make_message_list(std::string& value, bool may_be_json, NoteSource& source) {
-  if (may_be_json && begins_with_message(value, source.options())) return true;
+Result<bool> convert_python_messages(std::string& value, NoteSource& source) {
   static const RE2 printed{R"((?is)^\s*[\[(]?\s*\{(.*\s)?['"](role|from)['"]: ?)"
                            R"(['"](system|user|human|assistant|gpt)['"])"};
   if (source.options().is_of_earlier_run || !RE2::PartialMatch(value, printed) || split_json(value))
@@ -220,7 +216,7 @@ Result<bool> make_message_list(std::string& value, bool may_be_json, NoteSource&
                  "a list of messages is cut short, or is neither JSON nor a Python list; with "
                  "pandas, write the table with to_json(orient=\"records\", lines=True)"};
   }
-  source.report.count(python_messages);
+  source.report.count(message_lists);
   value = std::move(json);
   return true;
 }

@@ -15,12 +15,16 @@ namespace hippocrypt::notes {
 
 class NoteSource;
 
+inline constexpr Finding message_lists{.key = "message_lists",
+                                       .words = "lists that are read as turns of a conversation",
+                                       .differs_in_earlier_run = true};
+
 /// Returns whether `json` is a list whose first entry has a speaker and a text.
 bool begins_with_message(std::string_view json, const ReadOptions& options);
 
-/// Returns whether a value is a list of messages: in JSON if it `may_be_json`, or as Python or
-/// NumPy print it, which is replaced by JSON. Errors: malformed (such a list is damaged).
-Result<bool> make_message_list(std::string& value, bool may_be_json, NoteSource& source);
+/// Replaces messages as Python or NumPy print them by a list in JSON, and returns whether there
+/// were any. Errors: malformed (such a list is damaged).
+Result<bool> convert_python_messages(std::string& value, NoteSource& source);
 
 /// Reads a list of messages without their use of tools. A text that is a list of parts is joined,
 /// and other JSON stays compact JSON. The source counts what is left out. Errors: malformed.

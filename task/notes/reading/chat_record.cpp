@@ -27,9 +27,6 @@ constexpr Finding history_fields{.key = "history_field",
 constexpr Finding closing_turns{.key = "closing_turns",
                                 .words = "messages left out, as they follow the last answer",
                                 .differs_in_earlier_run = true};
-constexpr Finding further_lists{.key = "further_message_lists",
-                                .words = "lists read as turns of a conversation",
-                                .differs_in_earlier_run = true};
 
 /// What the model is given before the record's own prompt or messages.
 struct ChatContext {
@@ -58,11 +55,11 @@ Result<ChatContext> read_context(std::string system, std::string history, NoteSo
     source.report.count(system_fields);
   }
   if (is_empty_field(history)) return context;
-  HIPPOCRYPT_TRY_VOID(make_message_list(history, false, source));
+  HIPPOCRYPT_TRY_VOID(convert_python_messages(history, source));
   const bool has_pairs = history.starts_with("[['") || history.starts_with("[('");
   if (has_pairs && !source.options().is_of_earlier_run) {
     history = json_of_python(history);
-    source.report.count(further_lists);
+    source.report.count(message_lists);
   }
   if (after_spaces(history).starts_with('[') && split_json(history)) {
     HIPPOCRYPT_TRY(context.history, read_history(history, source));
@@ -221,9 +218,11 @@ Status read_nested_pair(const FieldChoice& choice, std::size_t first_nested, Rec
     // JSON as an input is a structure for the model to read, such as a transcript.
     const bool may_be_json = *place >= first_nested && role != FieldRole::instruction &&
                              role != FieldRole::input && (is_new || role != FieldRole::output);
-    HIPPOCRYPT_TRY(const bool is_list,
-                   make_message_list(record.values[*place], may_be_json, source));
-    if (is_list && role == FieldRole::output) source.report.count(further_lists);
+    bool is_list = may_be_json && begins_with_message(record.values[*place], source.options());
+    if (is_list && role == FieldRole::output) source.report.count(message_lists);
+    if (!is_list) {
+      HIPPOCRYPT_TRY(is_list, convert_python_messages(record.values[*place], source));
+    }
     parts.emplace_back(role, is_list);
   }
   // A field of messages that stands for the prompt has been read already.
@@ -262,11 +261,14 @@ Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
   std::string text = take(choice[FieldRole::text] ? FieldRole::text : FieldRole::messages);
   bool is_list = false;
   if (!choice[FieldRole::text] || may_be_conversation(choice, source)) {
-    HIPPOCRYPT_TRY(is_list, make_message_list(text, true, source));
-    is_list |= text == "[]" && !options.is_of_earlier_run;
+    const bool is_empty_list = text == "[]" && !options.is_of_earlier_run;
+    is_list = is_empty_list || begins_with_message(text, options);
+    if (is_empty_list || (is_list && choice[FieldRole::text])) source.report.count(message_lists);
+    if (!is_list) {
+      HIPPOCRYPT_TRY(is_list, convert_python_messages(text, source));
+    }
   }
   if (is_list) {
-    if (choice[FieldRole::text] || text == "[]") source.report.count(further_lists);
     HIPPOCRYPT_TRY(record.turns, read_messages(text, source));
   }
   if (!is_list && (choice[FieldRole::text] || !is_blank(text))) {

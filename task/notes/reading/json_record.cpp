@@ -213,11 +213,13 @@ void RecordBuilder::add_messages(JsonField field) {
                         source_->catalogue.finder().is_trained_column(field.name);
   if (is_named && field.type == JsonType::string) return keep(std::move(field));
   // A table that was read from CSV has its lists as strings.
-  const Result<bool> is_list = field.type == JsonType::string
-                                   ? make_message_list(field.value, true, *source_)
-                                   : Result<bool>{field.type == JsonType::array};
-  if (!is_list) return note_problem(is_list.error().detail);
-  if (!*is_list) return note_wrong_type(field, FieldRole::messages);
+  if (field.type == JsonType::string) {
+    const Result<bool> is_printed = convert_python_messages(field.value, *source_);
+    if (!is_printed) return note_problem(is_printed.error().detail);
+    if (*is_printed || begins_with_message(field.value, source_->options()))
+      field.type = JsonType::array;
+  }
+  if (field.type != JsonType::array) return note_wrong_type(field, FieldRole::messages);
   auto turns = read_messages(field.value, *source_);
   if (!turns) return note_problem(turns.error().detail);
   record_.turns = std::move(*turns);
