@@ -136,9 +136,10 @@ Status join_predictions(const ScoredNotes& scored, PredictionTable& table) {
 }  // namespace
 
 Result<PredictionTable> PredictionTable::read(const std::string& path, const ScoredNotes& scored,
+                                              const notes::Decoding& decoding,
                                               bool has_written_answers) {
   HIPPOCRYPT_TRY(auto input, notes::InputFile::from_path(path));
-  HIPPOCRYPT_TRY(auto file, notes::TextFile::open(std::move(input)));
+  HIPPOCRYPT_TRY(auto file, notes::TextFile::open(std::move(input), decoding));
   PredictionTable table{path};
   const bool is_json = after_spaces(file.start()).find_first_of("{[") == 0;
   if (!is_json) HIPPOCRYPT_TRY_VOID(read_csv_predictions(file, table));

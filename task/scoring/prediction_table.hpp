@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "task/notes/reading/encoding.hpp"
 #include "task/scoring/scored_notes.hpp"
 
 namespace hippocrypt::task {
@@ -28,7 +29,7 @@ struct PredictionTable {
   /// Reads CSV, TSV or JSON Lines, and keeps the rows of scored notes. Errors: those of TextFile;
   /// malformed; mismatch (no row is of a scored note, or two notes have the same IDs).
   static Result<PredictionTable> read(const std::string& path, const ScoredNotes& scored,
-                                      bool has_written_answers);
+                                      const notes::Decoding& decoding, bool has_written_answers);
 
   /// Returns an empty text if the row has no such cell.
   std::string_view cell(const PredictionRow& row, const std::string& column) const;

@@ -64,6 +64,12 @@ class Reading(PairsTest):
         for words in ("weight is 0", "tool calls", "reasoning_content", "such as name", "chat template"):
             self.assertIn(words, summary)
 
+    def test_predictions_are_scored_against_the_answer_before_a_closing_message(self) -> None:
+        turns = (("user", "Where to?"), ("assistant", "Eye clinic."), ("user", "Thank you."))
+        self.write_lines([{"note_id": "n", "messages": [{"role": role, "content": text} for role, text in turns]}])
+        (self.folder / "all.csv").write_text("patient,note,answer\np0,n,Eye clinic.\n")
+        self.assertIn("100.0 %", self.said("eval", "generation", "--predictions=all.csv", "--data=a.jsonl"))
+
     def test_a_shared_system_message_is_published_only_with_consent(self) -> None:
         self.write_lines([{"messages": [{"role": "system", "content": "Ward\nZebulon."},
                                         {"role": "user", "content": f"{at} days"},

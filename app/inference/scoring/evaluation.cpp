@@ -168,6 +168,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   input.has_filtered_kinds = !options.reading.kinds.empty();
   if (!options.predictions.empty()) {
     HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored,
+                                                            notes::decoding_of(options.reading),
                                                             task.type().has_free_answers));
   }
   bool has_untrained_head = false;
