@@ -54,9 +54,11 @@ TEST_F(EncodingsTest, WhatIsNotUtf8NeedsTheNameOfItsEncoding) {
 }
 
 TEST_F(EncodingsTest, BytesThatTheEncodingLacksAreRefusedWithTheirLine) {
-  expect_error(table_with("a\x81z"), Errc::malformed, ":3: the text is not windows-1252 here",
+  expect_error(table_with("a\x81z"), Errc::malformed, ":3: the text is not windows-1252; save",
                {.encoding = "windows-1252"});
-  expect_error("text\rGröße\rcut \xC3", Errc::malformed, ":3: the text is not UTF-8 here");
+  // Naming an encoding must not garble a file that is UTF-8 but for one place.
+  expect_error("text\rПациент здоров\rcut \xC3", Errc::malformed,
+               ":3: the text is not UTF-8; it is damaged", {.encoding = "latin1"});
   expect_error("\uFEFFtext\nM\xFCller", Errc::malformed, ":2: the text is not UTF-8",
                {.encoding = "windows-1252"});
   expect_error(utf16(u"\uFEFFtext\na\xD800z\nb", true), Errc::malformed,

@@ -1,5 +1,8 @@
 // Asks the console. Errors carry the program's own sentence, and its `reason` if it has one.
 
+/** Lists of terms and other tables are read in the encoding of the notes, for which the page has a box. */
+const withEncodingBox = (sentence) => sentence?.replace(/--encoding (\S+), or in a configuration notes = \{.*?\}/, "$1, under “More reading options” of the notes");
+
 async function answer(response) {
   if (response.ok) return response;
   const text = await response.text();
@@ -11,7 +14,7 @@ async function answer(response) {
     if (text.startsWith("<")) sentence = `A proxy has answered with status ${response.status}; check its upload limit, and that the console is running.`;
     if (response.status === 401) sentence = "The console was restarted. Open it by the link that it has printed.";
   }
-  throw Object.assign(new Error(sentence), { reason });
+  throw Object.assign(new Error(withEncodingBox(sentence)), { reason });
 }
 
 async function request(path, options) {

@@ -35,13 +35,22 @@ static_assert(privacy::max_deidentify_line_bytes == notes::max_note_line_bytes);
 
 constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 
+/// Appends the next piece of the stream to `text`; false at the end, and where the stream is bad.
+bool append_piece(std::istream& in, std::string& text) {
+  const std::size_t before = text.size();
+  text.resize(before + notes::piece_bytes);
+  in.read(text.data() + before, static_cast<std::streamsize>(notes::piece_bytes));
+  text.resize(before + static_cast<std::size_t>(in.gcount()));
+  return text.size() > before;
+}
+
 /// Calls `visit(line, number)` for every line that is not blank, until it says false. Errors: those
 /// of `visit` with the place; cancelled.
 template <class Visit>
 Status for_each_note_line(std::istream& in, const std::string& name, const std::atomic<bool>& stop,
                           Visit visit) {
-  notes::LineSplitter lines{[&in](std::string& text) -> Result<bool> {
-    if (notes::append_piece(in, text)) return true;
+  notes::LineReader lines{[&in](std::string& text) -> Result<bool> {
+    if (append_piece(in, text)) return true;
     if (in.bad()) return Error{Errc::io, "the input could not be read"};
     return false;
   }};
@@ -136,7 +145,7 @@ Result<NoteLines> open_pipe(const DeidentifyJob& job, std::istream& pipe,
                             ProgressListener& progress, const std::atomic<bool>& stop) {
   constexpr std::size_t most_pipe_bytes = std::size_t{1} << 30;
   std::string text;
-  while (!stop && notes::append_piece(pipe, text)) {
+  while (!stop && append_piece(pipe, text)) {
     if (text.size() <= most_pipe_bytes) continue;
     return Error{Errc::limit_exceeded,
                  job.input + ": a pipe may hold at most 1 GiB; write it to a file, and name that"};

@@ -17,17 +17,22 @@ namespace {
 /// Describes a text up to its first byte that is not UTF-8.
 struct Utf8Scan {
   bool is_valid = true;
-  bool has_letters = false;  // beyond ASCII
+  std::size_t high_bytes = 0;  // beyond ASCII, counted until is_surely_utf8()
   std::size_t line_feeds = 0, returns = 0;
 
   void add(std::string_view piece) {
     if (!is_valid) return;
     const std::string_view valid = piece.substr(0, valid_utf8_prefix(piece));
     is_valid = valid.size() == piece.size();
-    has_letters = has_letters || ascii_prefix(valid) < valid.size();
+    for (const char c : valid.substr(ascii_prefix(valid))) {
+      if (is_surely_utf8()) break;
+      if ((c & 0x80) != 0) ++high_bytes;
+    }
     line_feeds += static_cast<std::size_t>(std::ranges::count(valid, '\n'));
     if (line_feeds == 0) returns += static_cast<std::size_t>(std::ranges::count(valid, '\r'));
   }
+  /// Another encoding does not give so many characters of UTF-8 by chance.
+  bool is_surely_utf8() const { return high_bytes >= 20; }
   std::size_t line() const { return 1 + (line_feeds > 0 ? line_feeds : returns); }
 };
 
@@ -66,38 +71,26 @@ Result<std::string> choose_encoding(std::string_view start, const Utf8Scan& as_u
                  "file as UTF-8, or name its encoding: " +
                      how_to_set("encoding", lower(wide))};
   }
-  if (!as_utf8.is_valid) {
-    if (std::string declared = declared_encoding(start); !declared.empty()) return declared;
-  } else if (as_utf8.has_letters || !extends_ascii(named)) {
-    return std::string{"UTF-8"};  // Plain ASCII goes on, as ISO-2022-JP looks like it.
-  }
+  // Plain ASCII is left to the named encoding, because ISO-2022-JP looks like it.
+  const bool is_utf8 = as_utf8.is_valid ? as_utf8.high_bytes > 0 || !extends_ascii(named)
+                                        : as_utf8.is_surely_utf8() && !decoding.is_lenient;
+  if (is_utf8) return std::string{"UTF-8"};
+  if (!as_utf8.is_valid && !declared_encoding(start).empty()) return declared_encoding(start);
   return named.empty() || named == "UTF-8" ? "UTF-8" : decoding.encoding;
 }
 
-Error wrong_encoding(std::string_view encoding, const Utf8Scan& scan) {
-  const std::string flag = how_to_set("encoding", "windows-1252");
-  if (encoding == "UTF-8" && !scan.has_letters) {
-    return {Errc::malformed,
-            "the text is not UTF-8; save the file as UTF-8, or name its encoding, which for "
-            "Excel's CSV in a Western language is " +
-                flag};
-  }
-  return {Errc::malformed,
-          fmt::format("the text is not {} here, so it is damaged or has another encoding; correct "
-                      "this place, export the file again as UTF-8, or name the encoding of the "
-                      "whole file, such as {}",
-                      shown(encoding), flag)};
+/// `is_known` says that the text itself tells its encoding, so that no option would help.
+Error wrong_encoding(std::string_view encoding, bool is_known) {
+  const std::string remedy =
+      is_known ? "it is damaged or mixes encodings, which --encoding cannot mend, so correct this "
+                 "place or export the file again"
+               : "save the file as UTF-8, or name its encoding, which for Excel's CSV in a Western "
+                 "language is " +
+                     how_to_set("encoding", "windows-1252");
+  return {Errc::malformed, fmt::format("the text is not {}; {}", shown(encoding), remedy)};
 }
 
 }  // namespace
-
-bool append_piece(std::istream& in, std::string& text) {
-  const std::size_t before = text.size();
-  text.resize(before + piece_bytes);
-  in.read(text.data() + before, static_cast<std::streamsize>(piece_bytes));
-  text.resize(before + static_cast<std::size_t>(in.gcount()));
-  return text.size() > before;
-}
 
 Status check_encoding(const Decoding& decoding) {
   if (decode_bytes({}, decoding.encoding)) return {};
@@ -133,14 +126,15 @@ Result<std::string> decode_part(std::string_view bytes, std::string_view declare
                                 Decoding decoding) {
   if (decoding.is_lenient) decoding.encoding = "CP1252";  // as for the runs of release 0.6.0
   std::string encoding = iconv_name_of(declared);
-  if (encoding.empty() || (encoding == "UTF-8" && !decoding.is_lenient)) {
+  const bool is_declared = !encoding.empty() && (encoding != "UTF-8" || decoding.is_lenient);
+  if (!is_declared) {
     Utf8Scan as_utf8;
     as_utf8.add(bytes);
     HIPPOCRYPT_TRY(encoding, choose_encoding(bytes, as_utf8, decoding));
   }
   if (decoding.is_lenient) return to_utf8(bytes, encoding);
   HIPPOCRYPT_TRY(std::string text, decode_bytes(bytes, encoding));
-  if (valid_utf8_prefix(text) < text.size()) return wrong_encoding(encoding, {});
+  if (valid_utf8_prefix(text) < text.size()) return wrong_encoding(encoding, is_declared);
   return text;
 }
 
@@ -162,7 +156,10 @@ Result<TextFile> TextFile::open(InputFile input, const Decoding& decoding, std::
     HIPPOCRYPT_TRY(scan, scan_text_file(input, *encoding, limit_bytes, false));
   }
   if (!scan.is_valid && !encoding->empty() && !decoding.is_lenient) {
-    const Error wrong = wrong_encoding(*encoding, scan);
+    const bool is_declared =
+        !marked_encoding(start).empty() || *encoding == declared_encoding(start);
+    const Error wrong =
+        wrong_encoding(*encoding, is_declared || (*encoding == "UTF-8" && scan.is_surely_utf8()));
     return wrong.with_detail(fmt::format("{}:{}: {}", name, scan.line(), wrong.detail));
   }
   TextFile file{std::move(input)};
@@ -190,18 +187,14 @@ Result<bool> TextFile::read_piece(std::string& text) {
   return is_more || !piece.empty();
 }
 
-Result<bool> LineSplitter::next() {
+Result<bool> LineReader::next() {
   std::size_t searched = begin_;
   std::size_t end = buffer_.find(line_end_, searched);
   while (end == std::string::npos) {
     buffer_.erase(0, begin_);
     begin_ = 0;
     searched = buffer_.size();
-    if (searched > max_note_line_bytes + 1) {
-      ++number_;
-      return Error{Errc::limit_exceeded,
-                   fmt::format("the line is longer than {} bytes", max_note_line_bytes)};
-    }
+    if (searched > max_note_line_bytes + 1) break;
     HIPPOCRYPT_TRY(const bool is_more, read_piece_(buffer_));
     if (!is_more && buffer_.empty()) return false;
     end = is_more ? buffer_.find(line_end_, searched) : buffer_.size();
@@ -211,14 +204,9 @@ Result<bool> LineSplitter::next() {
   begin_ = std::min(end + 1, buffer_.size());
   had_return_ = line_.ends_with('\r');
   if (had_return_) line_.remove_suffix(1);
-  return true;
-}
-
-Result<bool> LineReader::next() {
-  HIPPOCRYPT_TRY(const bool is_line, LineSplitter::next());
-  if (!is_line || line().size() <= max_note_line_bytes) return is_line;
-  return Error{Errc::limit_exceeded, fmt::format("the line has {} bytes; the limit is {}",
-                                                 line().size(), max_note_line_bytes)};
+  if (line_.size() <= max_note_line_bytes) return true;
+  return Error{Errc::limit_exceeded,
+               fmt::format("the line is longer than {} bytes", max_note_line_bytes)};
 }
 
 }  // namespace hippocrypt::notes

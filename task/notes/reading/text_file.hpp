@@ -4,7 +4,6 @@
 // beside the user's. Otherwise it has the encoding that it declares, or that the user names.
 
 #include <functional>
-#include <istream>
 #include <utility>
 
 #include "task/notes/limits.hpp"
@@ -12,9 +11,6 @@
 #include "task/notes/reading/input_file.hpp"
 
 namespace hippocrypt::notes {
-
-/// Appends the next piece of the stream to `text`; false at the end, and where the stream is bad.
-bool append_piece(std::istream& in, std::string& text);
 
 /// Errors: invalid_config (this system knows no encoding of the name that the user gave).
 Status check_encoding(const Decoding& decoding);
@@ -61,16 +57,18 @@ class TextFile {
   Decoder decoder_;
 };
 
-/// The lines of bytes that come in pieces, as they are.
-class LineSplitter {
+/// The lines of a text that comes in pieces.
+class LineReader {
  public:
   /// Appends the next piece; false at the end.
   using ReadPiece = std::function<Result<bool>(std::string&)>;
-  explicit LineSplitter(ReadPiece read_piece, char line_end = '\n')
+  explicit LineReader(ReadPiece read_piece, char line_end = '\n')
       : read_piece_{std::move(read_piece)}, line_end_{line_end} {}
+  explicit LineReader(TextFile& file, char line_end = '\n')
+      : LineReader{[&file](std::string& text) { return file.read_piece(text); }, line_end} {}
 
-  /// Reads the next line, without its end; false if there is none. Errors: limit_exceeded (no end
-  /// within max_note_line_bytes and the piece in which they end), those of `read_piece`.
+  /// Reads the next line, without its end; false if there is none. Errors: limit_exceeded (more
+  /// than max_note_line_bytes), those of `read_piece`.
   Result<bool> next();
   /// Valid until next().
   std::string_view line() const { return line_; }
@@ -87,16 +85,6 @@ class LineSplitter {
   std::string_view line_;
   std::size_t number_ = 0;
   bool had_return_ = false;
-};
-
-/// The same for a file, as UTF-8 and of at most max_note_line_bytes.
-class LineReader : public LineSplitter {
- public:
-  explicit LineReader(TextFile& file, char line_end = '\n')
-      : LineSplitter{[&file](std::string& text) { return file.read_piece(text); }, line_end} {}
-
-  /// Errors: limit_exceeded, io.
-  Result<bool> next();
 };
 
 }  // namespace hippocrypt::notes
