@@ -211,7 +211,7 @@ TEST_F(NoteFileTest, RepeatedNoteOfPatientIsMalformed) {
 
 TEST_F(NoteFileTest, OverlongLineExceedsLimit) {
   expect_error(line("P-1", "N1", "train", std::string(max_note_line_bytes, 'a')),
-               Errc::limit_exceeded, ":1: the line has");
+               Errc::limit_exceeded, ":1: the line is longer than");
 }
 
 TEST_F(NoteFileTest, OverlongFileExceedsLimit) {
