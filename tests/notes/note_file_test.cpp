@@ -137,7 +137,7 @@ TEST_F(NoteFileTest, MalformedConversationsAreNamed) {
   malformed("[7]", "an entry of the messages is a number; it must be an object");
   malformed("[\"a\"]", "an entry of the messages is a string; it must be an object");
   malformed("[[" + turn + "]]", "an entry of the messages is an array; it must be an object");
-  malformed(R"([{"role":["a"]}])", "the role of a message is an array; it must be a string");
+  malformed(R"([{"role":["a"]}])", "the role of a message must be");
   malformed(R"([{"content":null}])", "a message has no 'role'");
   malformed(R"([{"role":"doctor"}])", "the role of a message must be");
   malformed(R"([{"role":"user"}])", "a message has no 'content'");

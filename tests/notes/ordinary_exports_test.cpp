@@ -25,16 +25,15 @@ std::string chat_of(const std::vector<std::string>& messages) {
 
 const std::string question = said("user", R"("q")"), answer = said("assistant", R"("a")");
 
-TEST_F(OrdinaryExportsTest, ATableInOneObjectIsRefusedWithItsOrient) {
-  const std::pair<const char*, const char*> tables[] = {
-      {R"({"input":{"0":"q","1":"r"},"answer":{"0":"a","1":"b"}})", "'columns'"},
-      {"{\n\"prompt\":{\"P1\":\"q\"},\n\"completion\":{\"P1\":\"a\"}\n}", "'columns'"},
-      {R"({"text":{"0":"q"}})", "'columns'"},
-      {R"({"0":{"input":"q","answer":"a"},"1":{"input":"r","answer":"b"}})", "'index'"},
-      {R"({"columns":["input","answer"],"index":[0],"data":[["q","a"]]})", "'split'"},
-      {R"({"schema":{"fields":[]},"data":[{"input":"q","answer":"a"}]})", "'table'"},
-      {R"({"input":["q","r"],"answer":["a","b"]})", "'list'"}};
-  for (const auto& [json, orient] : tables) expect_error(json, Errc::unsupported, orient);
+TEST_F(OrdinaryExportsTest, ATableInOneObjectIsRefusedWithTheRemedy) {
+  for (const char* json :
+       {R"({"input":{"0":"q","1":"r"},"answer":{"0":"a","1":"b"}})",
+        "{\n\"prompt\":{\"P1\":\"q\"},\n\"completion\":{\"P1\":\"a\"}\n}", R"({"text":{"0":"q"}})",
+        R"({"0":{"input":"q","answer":"a"},"1":{"input":"r","answer":"b"}})",
+        R"({"columns":["input","answer"],"index":[0],"data":[["q","a"]]})",
+        R"({"schema":{"fields":[]},"data":[{"input":"q","answer":"a"}]})",
+        R"({"input":["q","r"],"answer":["a","b"]})"})
+    expect_error(json, Errc::unsupported, "orient=\"records\"");
   expect_error(R"([["q","a"]])", Errc::malformed, "orient=\"records\"");
   expect_error(R"({"input":{"0":")" + std::string(max_note_line_bytes, 'q') + "\"}}",
                Errc::limit_exceeded, "orient=\"records\"");
@@ -79,6 +78,7 @@ TEST_F(OrdinaryExportsTest, NaNIsNullAndANumberIsItsText) {
     EXPECT_EQ(answer_in('"' + key + "\":250.00"), "250.00") << key;
     EXPECT_EQ(answer_in('"' + key + "\":false"), "false") << key;
   }
+  EXPECT_EQ(answer_in(R"("output":0.9,"answer":"a")"), "a");
   EXPECT_EQ(answer_in(R"("answer":[NaN,-Infinity,"\"NaN"])"), R"([null,"-Infinity","\"NaN"])");
   EXPECT_EQ(notes_of(chat_of({question, said("assistant", "1.50")})).notes.at(0).turns.at(1).text,
             "1.50");

@@ -12,7 +12,7 @@
 #include "clinical/pipeline/term_lists.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/notes/option_table.hpp"
-#include "task/notes/reading/chat_turns.hpp"
+#include "task/notes/reading/chat_record.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -1,12 +1,10 @@
 #include "task/notes/reading/chat_messages.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <algorithm>
 #include <array>
-#include <ranges>
 #include <utility>
 
 #include "base/text.hpp"
@@ -19,14 +17,10 @@
 namespace hippocrypt::notes {
 namespace {
 
-struct Speaker {
-  std::string_view name;
-  Role role;
-};
-constexpr Speaker speakers[] = {{"system", Role::system},       {"developer", Role::system},
-                                {"user", Role::user},           {"human", Role::user},
-                                {"assistant", Role::assistant}, {"gpt", Role::assistant},
-                                {"model", Role::assistant},     {"chatgpt", Role::assistant}};
+constexpr std::pair<std::string_view, std::optional<Role>> speakers[] = {
+    {"system developer", Role::system},
+    {"user human", Role::user},
+    {"assistant gpt model chatgpt", Role::assistant}};
 
 bool names_speaker(const std::string& key) { return key == "role" || key == "from"; }
 bool names_words(const std::string& key) { return key == "content" || key == "value"; }
@@ -41,24 +35,9 @@ bool marks_tool(const JsonField& field) {
   return RE2::FullMatch(field.value, kind);
 }
 
-Error not_a_string(std::string_view part, JsonType type) {
-  return Error{Errc::malformed, fmt::format("the {} of a message is {}; it must be a string", part,
-                                            to_string(type))};
-}
-
 Result<Role> read_speaker(const JsonField& field) {
-  if (field.type != JsonType::string) return not_a_string("role", field.type);
-  const auto found = std::ranges::find(speakers, lower(field.value), &Speaker::name);
-  if (found != std::end(speakers)) return found->role;
+  if (const auto role = look_up_word<speakers>(lower(field.value))) return *role;
   return Error{Errc::malformed, "the role of a message must be system, user or assistant"};
-}
-
-Result<std::string> read_words(JsonField field, NoteSource& source) {
-  if (field.type == JsonType::null) return std::string{};
-  if (!field.is_nested()) return std::move(field.value);
-  HIPPOCRYPT_TRY(std::optional<std::string> text, read_text_parts(field.value, source));
-  if (!text) source.report.count(json_messages);
-  return std::move(text).value_or(std::move(field.value));
 }
 
 constexpr Finding unlearned_answers{
@@ -106,19 +85,12 @@ bool has_chat_marker(std::string_view text) {
       [text](const char* marker) { return text.find(marker) != std::string_view::npos; });
 }
 
-/// Removes the parts that call a tool or give its result, and returns whether there were any.
-Result<bool> remove_tool_parts(JsonField& content) {
-  if (content.type != JsonType::array || !content.value.contains("tool")) return false;
-  HIPPOCRYPT_TRY(std::vector<JsonField> parts, split_json(content.value));
-  const auto is_of_tool = [](const JsonField& part) {
-    const auto type = split_json(part.value, [](const std::string& key) { return key == "type"; });
-    return part.type == JsonType::object && type && std::ranges::any_of(*type, marks_tool);
-  };
-  if (std::erase_if(parts, is_of_tool) == 0) return false;
-  content.value =
-      fmt::format("[{}]", fmt::join(parts | std::views::transform(&JsonField::value), ","));
-  if (parts.empty()) content.type = JsonType::null;
-  return true;
+Result<std::string> read_words(JsonField field, NoteSource& source, bool& uses_tool) {
+  if (field.type == JsonType::null) return std::string{};
+  if (!field.is_nested()) return std::move(field.value);
+  HIPPOCRYPT_TRY(std::optional<std::string> text, read_text_parts(field.value, source, uses_tool));
+  if (!text) source.report.count(json_messages);
+  return std::move(text).value_or(std::move(field.value));
 }
 
 struct ReadMessage {
@@ -143,9 +115,7 @@ Result<ReadMessage> read_message(const JsonField& entry, NoteSource& source) {
     if (names_speaker(field.name)) {
       HIPPOCRYPT_TRY(speaker, read_speaker(field));
     } else if (names_words(field.name)) {
-      HIPPOCRYPT_TRY(const bool has_tool_parts, remove_tool_parts(field));
-      uses_tool |= has_tool_parts;
-      HIPPOCRYPT_TRY(words, read_words(std::move(field), source));
+      HIPPOCRYPT_TRY(words, read_words(std::move(field), source, uses_tool));
     } else if (!is_among({"", "null", "[]", "{}"}, field.value)) {
       uses_tool |= names_calls(field.name);
       is_masked |= !names_calls(field.name) && read_further_field(field, source.report);
@@ -213,8 +183,7 @@ Result<bool> convert_python_messages(std::string& value, NoteSource& source) {
   if (json.starts_with('{')) json = '[' + json + ']';
   if (!split_json(json)) {
     return Error{Errc::malformed,
-                 "a list of messages is cut short, or is neither JSON nor a Python list; with "
-                 "pandas, write the table with to_json(orient=\"records\", lines=True)"};
+                 "a list of messages is cut short or damaged; export the table as JSON Lines"};
   }
   source.report.count(message_lists);
   value = std::move(json);
@@ -235,8 +204,7 @@ Result<std::vector<Turn>> read_messages(std::string_view list, NoteSource& sourc
       source.report.count(tool_turns);
       if (!is_answer) result_bytes += entry.value.size();
     } else {
-      // What the assistant says before it uses a tool only announces that, if it answers
-      // afterwards.
+      // If an answer follows the use of a tool, the words before it have only announced that.
       if (drops_turns && follows_tool && is_answer && !is_empty && !turns.empty() &&
           turns.back().role == Role::assistant) {
         source.report.count(tool_turns);
@@ -251,7 +219,8 @@ Result<std::vector<Turn>> read_messages(std::string_view list, NoteSource& sourc
   return turns;
 }
 
-Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSource& source) {
+Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSource& source,
+                                                   bool& uses_tool) {
   const bool has_second_rules = source.options().pairs.has_second_rules;
   std::optional<std::string> joined;
   std::vector<JsonField> parts;
@@ -270,6 +239,10 @@ Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSo
     // A single object is more often a structured answer, so it must have just a type and a text.
     if (!is_list && (type != "text" || fields.size() != 2)) return joined;
     HIPPOCRYPT_TRY_VOID(refuse_media_part(type));
+    if (found != fields.end() && marks_tool(*found)) {
+      uses_tool = true;
+      continue;
+    }
     if (has_second_rules && is_among({"thinking", "redacted_thinking", "reasoning"}, type)) {
       ++thoughts;
       continue;
@@ -278,7 +251,8 @@ Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSo
     if (!words) return std::optional<std::string>{};
     joined = joined ? std::move(*joined) + '\n' + *words : *words;
   }
-  if (!joined && thoughts > 0 && !source.options().is_of_earlier_run) joined.emplace();
+  if (!joined && (uses_tool || thoughts > 0) && !source.options().is_of_earlier_run)
+    joined.emplace();
   if (joined && thoughts > 0) source.report.count(ignored_reasoning);
   return joined;
 }

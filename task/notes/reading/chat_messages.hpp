@@ -31,8 +31,10 @@ Result<bool> convert_python_messages(std::string& value, NoteSource& source);
 Result<std::vector<Turn>> read_messages(std::string_view list, NoteSource& source);
 
 /// Returns the text of a list of parts such as {"type": "text", "text": "..."}, a line for each,
-/// and nothing for other JSON. Errors: malformed (a part is an image or the like).
-Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSource& source);
+/// and nothing for other JSON. The parts of tools set `uses_tool`. Errors: malformed (a part is an
+/// image or the like).
+Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSource& source,
+                                                   bool& uses_tool);
 
 /// Reads a list of messages, of pairs of a question and its answer, or of both in turn. Errors:
 /// malformed.

@@ -9,7 +9,6 @@
 #include "base/trim.hpp"
 #include "task/notes/note_line.hpp"
 #include "task/notes/reading/chat_messages.hpp"
-#include "task/notes/reading/chat_turns.hpp"
 #include "task/notes/reading/json_fields.hpp"
 #include "task/notes/reading/pair_notices.hpp"
 #include "task/notes/reading/sources.hpp"
@@ -24,6 +23,13 @@ constexpr Finding system_fields{.key = "system_field",
 constexpr Finding history_fields{.key = "history_field",
                                  .words = "notes that include their history field",
                                  .changes_reading = true};
+constexpr Finding empty_turns{.key = "empty_turns",
+                              .words = "messages left out, as they or their question are empty",
+                              .is_loss = true,
+                              .differs_in_earlier_run = true};
+constexpr Finding joined_turns{.key = "joined_turns",
+                               .words = "messages joined to the last one of the same speaker",
+                               .differs_in_earlier_run = true};
 constexpr Finding closing_turns{.key = "closing_turns",
                                 .words = "messages left out, as they follow the last answer",
                                 .differs_in_earlier_run = true};
@@ -49,7 +55,8 @@ bool is_empty_field(std::string_view value) {
 Result<ChatContext> read_context(std::string system, std::string history, NoteSource& source) {
   ChatContext context;
   if (!is_empty_field(system)) {
-    const auto parts = read_text_parts(system, source);
+    bool uses_tool = false;
+    const auto parts = read_text_parts(system, source, uses_tool);
     context.system = std::move(system);
     if (parts && *parts) context.system = **parts;
     source.report.count(system_fields);
@@ -200,7 +207,39 @@ bool may_be_conversation(const FieldChoice& choice, const NoteSource& source) {
          (options.asked.reads_inputs || !options.is_verbatim);
 }
 
+/// Leaves out empty turns, and the answer to an empty question. For a task that writes answers, it
+/// joins a speaker's neighbouring turns, because chat templates need alternating speakers.
+void clean_turns(std::vector<Turn>& turns, const ReadOptions& options, NoteFileReport& report) {
+  std::vector<Turn> kept;
+  bool lacks_question = false;
+  for (Turn& turn : turns) {
+    const bool follows_same = !kept.empty() && kept.back().role == turn.role;
+    // Without its blank last question, a model would be asked the one before it again.
+    const bool is_asked = options.is_verbatim && &turn == &turns.back() && turn.role == Role::user;
+    const bool is_empty = is_blank(turn.text) && (!is_asked || follows_same);
+    if (turn.role == Role::user) lacks_question = is_empty && !follows_same;
+    if (is_empty || (lacks_question && turn.role == Role::assistant)) {
+      report.count(empty_turns);
+    } else if (follows_same && options.asked.reads_inputs &&
+               kept.back().is_learned == turn.is_learned) {
+      report.count(joined_turns);
+      kept.back().text.append("\n\n").append(turn.text);
+    } else {
+      kept.push_back(std::move(turn));
+    }
+  }
+  turns = std::move(kept);
+}
+
 }  // namespace
+
+std::size_t drop_closing_turns(std::vector<Turn>& turns) {
+  const auto last = std::ranges::find_last_if(
+      turns, [](const Turn& turn) { return turn.role == Role::assistant && turn.is_learned; });
+  const std::size_t closing = last.empty() ? 0 : last.size() - 1;
+  turns.resize(turns.size() - closing);
+  return closing;
+}
 
 Status read_nested_pair(const FieldChoice& choice, std::size_t first_nested, Record& record,
                         NoteSource& source) {

@@ -18,6 +18,9 @@ struct Record;
 Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
                           NoteSource& source);
 
+/// Leaves out what follows the last learned answer, if there is one. Returns the number of turns.
+std::size_t drop_closing_turns(std::vector<Turn>& turns);
+
 /// Returns whether the records are rows of cells, for which compose_chat calls read_nested_pair.
 inline bool has_cells(NoteFormat format) {
   return format == NoteFormat::table || format == NoteFormat::workbook;

@@ -19,10 +19,6 @@ FieldCatalogue::Seen FieldCatalogue::look_up(const std::string& name) {
   return seen;
 }
 
-FieldRole FieldCatalogue::role_of(const std::string& name) { return look_up(name).role; }
-
-IdName FieldCatalogue::id_kind_of(const std::string& name) { return look_up(name).id_kind; }
-
 bool FieldCatalogue::is_watched(const std::string& name) {
   return finder_.names().patient.empty() && id_kind_of(name) != IdName::none;
 }

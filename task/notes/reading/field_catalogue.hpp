@@ -17,12 +17,12 @@ class FieldCatalogue {
       : finder_{std::move(names), needs_text} {}
 
   /// The same as FieldFinder's, and the name is remembered.
-  FieldRole role_of(const std::string& name);
+  FieldRole role_of(const std::string& name) { return look_up(name).role; }
   Result<FieldChoice> choose(const std::vector<std::string>& names);
   /// Returns whether a field without a role may identify patients. A record should carry its value
   /// if that is a string or a number, so that the choice of the patient can be checked.
   bool is_watched(const std::string& name);
-  IdName id_kind_of(const std::string& name);
+  IdName id_kind_of(const std::string& name) { return look_up(name).id_kind; }
 
   /// Returns the names of the last choice, which are the columns of a table.
   const std::vector<std::string>& last_names() const { return last_names_; }
@@ -32,7 +32,7 @@ class FieldCatalogue {
   void count_pair(const FieldChoice& choice, std::span<const std::string> names);
   /// Returns the fields that were counted, without notices.
   PairReport pair_fields() const;
-  /// All others, in the order of the file; no more than some hundred.
+  /// All others, in the order of the file; at most max_columns.
   std::vector<std::string> ignored() const;
   const FieldFinder& finder() const { return finder_; }
   /// Errors: malformed (a field that the caller names is not among `used`).

@@ -14,28 +14,11 @@ namespace hippocrypt::notes {
 namespace {
 
 // The order decides between two such fields, and so must stay.
-constexpr std::string_view listed_patient_names[] = {"patientid",
-                                                     "subjectid",
-                                                     "patid",
-                                                     "personid",
-                                                     "mrn",
-                                                     "patmrnid",
-                                                     "patientmrn",
-                                                     "medicalrecordnumber",
-                                                     "patientnumber",
-                                                     "patientno",
-                                                     "patientnum",
-                                                     "patientnr",
-                                                     "patientenid",
-                                                     "patientennummer",
-                                                     "patientennr",
-                                                     "patientnummer",
-                                                     "idpatient",
-                                                     "idpaciente",
-                                                     "idpaziente",
-                                                     "patientkey",
-                                                     "patientidentifier"};
-constexpr std::string_view weak_patient_names[] = {"patient", "subject", "pid"};
+constexpr std::string_view listed_patient_names =
+    "patientid subjectid patid personid mrn patmrnid patientmrn medicalrecordnumber patientnumber "
+    "patientno patientnum patientnr patientenid patientennummer patientennr patientnummer "
+    "idpatient idpaciente idpaziente patientkey patientidentifier";
+constexpr std::string_view weak_patient_names = "patient subject pid";
 
 // A name is taken for the patient only if it consists of these words alone, so that
 // pat_enc_csn_id and patient_room_number are not.
@@ -88,11 +71,10 @@ std::string words_of_name(std::string_view name) {
   return words;
 }
 
-std::optional<std::uint8_t> place_of_name(std::span<const std::string_view> names,
-                                          std::string_view name) {
-  const auto found = std::ranges::find(names, name);
-  if (found == names.end()) return {};
-  return static_cast<std::uint8_t>(found - names.begin());
+std::optional<std::uint8_t> place_of_name(std::string_view names, std::string_view name) {
+  const std::size_t at = find_word(names, name);
+  if (at == names.npos) return {};
+  return static_cast<std::uint8_t>(std::ranges::count(names.substr(0, at), ' '));
 }
 
 IdName kind_by_pattern(const std::string& simple) {
@@ -160,10 +142,9 @@ int rank_label_name(std::string_view name) {
 }
 
 int rank_plain_id_name(std::string_view name) {
-  constexpr std::string_view names[] = {"file",        "filename",        "pmid",      "accession",
-                                        "accessionno", "accessionnumber", "exampleid", "sampleid",
-                                        "recordid",    "textid",          "guid",      "uuid",
-                                        "uid",         "identifier",      "id"};
+  constexpr std::string_view names =
+      "file filename pmid accession accessionno accessionnumber exampleid sampleid recordid textid "
+      "guid uuid uid identifier id";
   const auto place = place_of_name(names, simplified(name));
   return place ? *place + 1 : 0;
 }

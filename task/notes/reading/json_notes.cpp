@@ -12,26 +12,23 @@
 #include "task/notes/reading/json_record.hpp"
 #include "task/notes/reading/readers.hpp"
 #include "task/notes/reading/sources.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-constexpr std::string_view pandas_remedy =
-    "with pandas, write the table with to_json(orient=\"records\", lines=True)";
+const std::string pandas_remedy =
+    "with pandas, write it with to_json(orient=\"records\", lines=True)";
 
-/// Returns whether the value of an object's first field is an object or a list.
-bool begins_with_structure(std::string_view json) {
-  cut_at(json, ':');
-  return after_spaces(json).starts_with('{') || after_spaces(json).starts_with('[');
-}
-
-/// Returns pandas' name for the layout of an object that is a whole table, and nothing for a note.
-std::string_view table_layout_of(std::string_view json, const NoteSource& source) {
-  if (!begins_with_structure(json)) return {};
+/// Returns whether an object is a whole table, as every orient of pandas but "records" writes it.
+bool is_whole_table(std::string_view json, const NoteSource& source) {
+  const std::string_view first_value = after_spaces(json.substr(json.find(':') + 1));
+  if (!first_value.starts_with('{') && !first_value.starts_with('[')) return false;
   const auto fields = split_json(json);
-  if (!fields || fields->empty() || !std::ranges::all_of(*fields, &JsonField::is_nested)) return {};
-  if (fields->back().name == "data" && fields->front().name == "columns") return "'split'";
-  if (fields->back().name == "data" && fields->front().name == "schema") return "'table'";
+  if (!fields || fields->empty() || !std::ranges::all_of(*fields, &JsonField::is_nested))
+    return false;
+  if (fields->back().name == "data" && has_word("columns schema", fields->front().name))
+    return true;
   const auto keys_of = [](const JsonField& field) {
     std::vector<std::string> keys;
     if (const auto inner = split_json(field.value))
@@ -42,15 +39,13 @@ std::string_view table_layout_of(std::string_view json, const NoteSource& source
   const auto is_alike = [&](const JsonField& field) {
     return keys_of(field) == keys && !begins_with_message(field.value, source.options());
   };
-  if (keys.empty() || !std::ranges::all_of(*fields, is_alike)) return {};
-  if (fields->front().type == JsonType::object)
-    return fields->size() > 1 || keys.front() == "0" ? "'columns' or 'index'" : "";
+  if (keys.empty() || !std::ranges::all_of(*fields, is_alike)) return false;
+  if (first_value.starts_with('{')) return fields->size() > 1 || keys.front() == "0";
   // Tokens and their tags are lists of one length too.
-  const auto is_answer = [&](const JsonField& field) {
-    return is_answer_role(source.catalogue.finder().role_of(field.name)) ||
-           is_pair_name(field.name);
-  };
-  return keys.size() > 1 && std::ranges::any_of(*fields, is_answer) ? "'list'" : "";
+  return keys.size() > 1 && std::ranges::any_of(*fields, [&](const JsonField& field) {
+           return is_answer_role(source.catalogue.finder().role_of(field.name)) ||
+                  is_pair_name(field.name);
+         });
 }
 
 /// Returns whether a text whose first character is '{' or '[' has one object a line.
@@ -73,8 +68,7 @@ class JsonObjects {
 
   /// Finds the next object; false if there is none. Only brackets and quotes are looked at; what is
   /// between them is for a parser. Errors: malformed (something else than objects in a list, an
-  /// object without end), limit_exceeded (an object larger than max_note_line_bytes), io,
-  /// unsupported.
+  /// object without end), limit_exceeded (an object larger than max_note_line_bytes), io.
   Result<bool> next();
   /// Returns the object, which is valid until next().
   std::string_view line() const { return raw_; }
@@ -84,7 +78,6 @@ class JsonObjects {
  private:
   Result<bool> next_character(char& c);
   Result<bool> find_start();
-  Status read_object();
 
   TextFile& file_;
   std::string piece_, raw_;
@@ -122,14 +115,15 @@ Result<bool> JsonObjects::find_start() {
       is_in_list_ = false;
       is_after_list_ = true;
     } else {
-      return Error{
-          Errc::malformed,
-          fmt::format("not a JSON object; a list of notes has only objects, so {}", pandas_remedy)};
+      return Error{Errc::malformed,
+                   "not a JSON object; a list of notes has only objects; " + pandas_remedy};
     }
   }
 }
 
-Status JsonObjects::read_object() {
+Result<bool> JsonObjects::next() {
+  HIPPOCRYPT_TRY(const bool is_object, find_start());
+  if (!is_object) return false;
   raw_ = "{";
   JsonDepth depth;
   depth.add('{');
@@ -146,13 +140,6 @@ Status JsonObjects::read_object() {
     raw_.push_back(c);
     depth.add(c);
   }
-  return {};
-}
-
-Result<bool> JsonObjects::next() {
-  HIPPOCRYPT_TRY(const bool is_object, find_start());
-  if (!is_object) return false;
-  HIPPOCRYPT_TRY_VOID(read_object());
   return true;
 }
 
@@ -191,26 +178,23 @@ Status read_json_notes(TextFile& file, NoteSource& source) {
   const bool may_be_table =
       after_spaces(file.start()).starts_with('{') && !source.options().is_of_earlier_run;
   std::size_t objects = 0;
-  std::string_view layout;  // of the first object, unless another one follows
+  bool is_table = false;  // The first object may be one, unless another follows.
   const auto take = [&](std::string_view line, std::size_t number) {
     if (line.find_first_not_of(" \t") == line.npos) {
       ++source.report.blank_lines;
       return Status{};
     }
-    layout = objects++ == 0 && may_be_table ? table_layout_of(line, source) : "";
+    is_table = objects++ == 0 && may_be_table && is_whole_table(line, source);
     return records.add_object(line, number);
   };
   const auto flush = [&records] { return records.flush(); };
   Status read = has_json_lines(file.start()) ? source.read_lines(LineReader{file}, take, flush)
                                              : source.read_lines(JsonObjects{file}, take, flush);
-  if (!layout.empty()) {
+  if (is_table)
     return source.at(
-        0, {Errc::unsupported,
-            fmt::format("this is a whole table in one JSON object, with the orient {}; {}", layout,
-                        pandas_remedy)});
-  }
+        0, {Errc::unsupported, "this is a whole table in one JSON object; " + pandas_remedy});
   if (read || objects > 0 || read.error().code != Errc::limit_exceeded) return read;
-  return read.error().with_detail(fmt::format("{}; {}", read.error().detail, pandas_remedy));
+  return read.error().with_detail(read.error().detail + "; " + pandas_remedy);
 }
 
 }  // namespace hippocrypt::notes

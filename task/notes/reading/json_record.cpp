@@ -303,7 +303,13 @@ Status RecordBuilder::take(std::size_t line) {
     const bool is_answer = simplified(field.name) == simplified(source_->options().answer);
     if (is_whole && !is_input && !is_answer && !catalogue.finder().is_trained_column(field.name))
       continue;
-    if (!field.is_nested()) source_->report.count(numbers_as_text);
+    if (!field.is_nested()) {
+      // Beside an answer, a number under "output" is something else, such as a score.
+      if (!is_input && !is_answer &&
+          (place_of_field(record_.names, "answer") || place_of_field(record_.names, "response")))
+        continue;
+      source_->report.count(numbers_as_text);
+    }
     keep(std::move(field));
   }
   const auto is_label = [&](const std::string& name) {
