@@ -43,7 +43,7 @@ class CombinedReader final : public ClinicalReader {
 
   Status read_side_tables(const ReadOptions& options) override {
     if (!options.value_map.empty()) {
-      HIPPOCRYPT_TRY(cases_.value_map, ValueMap::read(options.value_map));
+      HIPPOCRYPT_TRY(cases_.value_map, ValueMap::read(options.value_map, decoding_of(options)));
     }
     if (!reads_label_file(options)) return {};
     HIPPOCRYPT_TRY(LabelFile labels, read_label_file(options, source_));
