@@ -1,7 +1,7 @@
 #include "task/notes/note_file.hpp"
 
 #include <functional>
-#include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -62,32 +62,25 @@ Status read_with_split_files(const ReadRecords& read_records, NoteSource& source
   return {};
 }
 
-Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOptions options,
-                                   FileNames file_names, const ReadRecords& read_records,
-                                   bool may_be_empty, NoteBatches* batches) {
-  HIPPOCRYPT_TRY_VOID(check_encoding(decoding_of(options)));
-  index_asked_labels(options.asked);
-  ReadOptions own = options;
-  if (reads_label_file(options)) own.label.clear();
-  NoteSource source{name, own};
-  source.file_names = file_names;
-  source.batches = batches;
-  HIPPOCRYPT_TRY_VOID(source.clinical->read_side_tables(options));
-  const Status read = read_with_split_files(read_records, source);
-  Result<NoteFile> finished = read ? source.finish() : Result<NoteFile>{read.error()};
-  if (!finished && may_be_empty && source.is_empty) return NoteFile{};
-  HIPPOCRYPT_TRY(NoteFile file, std::move(finished));
-  declare_annotated(file.notes, options.annotated);
-  return file;
-}
-
 Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptions& options,
                               FileNames file_names, const ReadRecords& read_records,
                               bool may_be_empty = false, NoteBatches* batches = nullptr) {
-  const auto gather = [&](const ReadOptions& own) {
-    return gather_unreviewed(name, own, file_names, read_records, may_be_empty, batches);
+  HIPPOCRYPT_TRY_VOID(check_encoding(decoding_of(options)));
+  const auto gather_unreviewed = [&](ReadOptions given) -> Result<NoteFile> {
+    index_asked_labels(given.asked);
+    ReadOptions own = given;
+    if (reads_label_file(given)) own.label.clear();
+    NoteSource source{name, own};
+    source.file_names = file_names;
+    source.batches = batches;
+    HIPPOCRYPT_TRY_VOID(source.clinical->read_side_tables(given));
+    const Status read = read_with_split_files(read_records, source);
+    Result<NoteFile> file = read ? source.finish() : Result<NoteFile>{read.error()};
+    if (!file && may_be_empty && source.is_empty) return NoteFile{};
+    if (file) declare_annotated(file->notes, given.annotated);
+    return file;
   };
-  HIPPOCRYPT_TRY(NoteFile file, read_with_reviews(options, gather));
+  HIPPOCRYPT_TRY(NoteFile file, read_with_reviews(options, gather_unreviewed));
   for (const Note& note : file.notes) {
     if (has_unreviewed_label(note.known().labels) && !options.is_verbatim) {
       return in_file(name, {Errc::malformed,
@@ -97,16 +90,6 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptio
     if (!note.known().labels.empty()) file.report.count(labelled_notes);
   }
   return file;
-}
-
-Result<std::vector<std::string>> whole_texts(Result<NoteFile> file, const std::string& name,
-                                             std::vector<Notice>* warnings) {
-  if (!file) return file.error();
-  if (warnings != nullptr) *warnings = reading_warnings(file->report, name);
-  std::vector<std::string> texts;
-  texts.reserve(file->notes.size());
-  for (Note& note : file->notes) texts.push_back(whole_text(std::exchange(note, {})));
-  return texts;
 }
 
 Result<std::vector<std::string>> read_one_document(const InputFile& file,
@@ -122,6 +105,18 @@ Result<std::vector<std::string>> read_one_document(const InputFile& file,
   std::vector<std::string> texts;
   texts.push_back(std::move(text));
   return texts;
+}
+
+std::vector<std::string> names_in_first_record(const std::filesystem::path& path,
+                                               ReadOptions options) {
+  // Asked for a text that is not there, a reader stops at the first record with all of its names.
+  options.text = "a column that no file has";
+  options.answer.clear();
+  options.pairs = {};
+  NoteSource first_record{path, options};
+  first_record.keeps_texts = false;
+  (void)read_path_records(first_record);
+  return first_record.catalogue.ignored();
 }
 
 }  // namespace
@@ -193,22 +188,6 @@ Result<NoteFile> read_in_batches(const std::filesystem::path& path, const ReadOp
                       batches);
 }
 
-namespace {
-
-std::vector<std::string> names_in_first_record(const std::filesystem::path& path,
-                                               ReadOptions options) {
-  // Asked for a text that is not there, a reader stops at the first record with all of its names.
-  options.text = "a column that no file has";
-  options.answer.clear();
-  options.pairs = {};
-  NoteSource first_record{path, options};
-  first_record.keeps_texts = false;
-  (void)read_path_records(first_record);
-  return first_record.catalogue.ignored();
-}
-
-}  // namespace
-
 bool has_column(const std::filesystem::path& path, ReadOptions options, const std::string& name) {
   std::error_code failure;
   if (!std::filesystem::is_regular_file(path, failure)) return false;  // A pipe is read only once.
@@ -241,8 +220,11 @@ Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
   ReadOptions for_texts = options;
   for_texts.needs_patients = false;
   const auto texts_of = [&](Result<NoteFile> notes) -> Result<std::vector<std::string>> {
-    if (notes && inspect) HIPPOCRYPT_TRY_VOID(inspect(*notes));
-    return whole_texts(std::move(notes), path.string(), warnings);
+    if (!notes) return notes.error();
+    if (inspect) HIPPOCRYPT_TRY_VOID(inspect(*notes));
+    if (warnings != nullptr) *warnings = reading_warnings(notes->report, path.string());
+    const auto take_text = [](Note& note) { return whole_text(std::exchange(note, {})); };
+    return notes->notes | std::views::transform(take_text) | std::ranges::to<std::vector>();
   };
   std::error_code failure;
   if (std::filesystem::is_directory(path, failure)) return texts_of(read_notes(path, for_texts));

@@ -8,7 +8,6 @@
 
 #include "base/characters.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "task/notes/prompt_pair.hpp"
 
 namespace hippocrypt::notes {
@@ -18,23 +17,17 @@ using Json = nlohmann::ordered_json;
 
 Error malformed(std::string detail) { return Error{Errc::malformed, std::move(detail)}; }
 
-Status check_conversation(const Note& note) {
-  if (!note.text.empty() || !note.prompt.empty()) {
-    return malformed("a note has messages or a text, not both");
-  }
-  if (has_answer(note.turns) || note.has_blank_answer) return {};
-  return malformed(
-      "no message is from the assistant, so there is nothing to learn; leave the note out");
-}
-
 Status check_note(const Note& note) {
   HIPPOCRYPT_TRY_VOID(check_names(note));
   if (note.note_id.empty() || note.speciality.empty()) {
     return malformed("a note needs note_id and speciality");
   }
-  if (!note.turns.empty()) return check_conversation(note);
-  if (note.has_facts() || note.has_blank_answer || !is_blank(note.text)) return {};
-  return malformed("the note has no text; leave it out");
+  if (!note.turns.empty() && (!note.text.empty() || !note.prompt.empty())) {
+    return malformed("a note has messages or a text, not both");
+  }
+  if (note.has_facts() || note.has_blank_answer || has_answer(note.turns) || !is_blank(note.text))
+    return {};
+  return malformed("the note has no text, and no message of the assistant; leave it out");
 }
 
 Json to_json(const std::vector<Turn>& turns) {
@@ -77,19 +70,6 @@ Json links_to_json(const std::vector<Mention>& mentions) {
   return links;
 }
 
-Status check_utf8(const Note& note) {
-  std::vector<const std::string*> texts{&note.patient_id, &note.note_id, &note.speciality,
-                                        &note.text, &note.prompt};
-  for (const Turn& turn : note.turns) texts.push_back(&turn.text);
-  for (const std::string& label : note.known().labels) texts.push_back(&label);
-  for (const std::string* text : texts) {
-    if (valid_utf8_prefix(*text) < text->size()) {
-      return malformed("a field is not UTF-8; replace the bytes first");
-    }
-  }
-  return {};
-}
-
 }  // namespace
 
 bool is_blank(std::string_view text) { return after_spaces(text).empty(); }
@@ -122,7 +102,6 @@ Status check_names(const Note& note) {
 
 Result<std::string> print_note_line(const Note& note) {
   HIPPOCRYPT_TRY_VOID(check_note(note));
-  HIPPOCRYPT_TRY_VOID(check_utf8(note));
   Json object;
   if (!note.patient_id.empty()) object["patient_id"] = note.patient_id;
   object["note_id"] = note.note_id;
@@ -143,7 +122,11 @@ Result<std::string> print_note_line(const Note& note) {
       object["links"] = std::move(links);
   }
   if (!note.known().labels.empty()) object["labels"] = note.known().labels;
-  return object.dump();
+  try {
+    return object.dump();
+  } catch (const Json::type_error&) {
+    return malformed("a field is not UTF-8; replace the bytes first");
+  }
 }
 
 }  // namespace hippocrypt::notes

@@ -11,9 +11,17 @@
 #include <vector>
 
 #include "task/notes/note_file.hpp"
-#include "task/notes/reading/gathering/file_traits.hpp"
 
 namespace hippocrypt::notes {
+
+/// Holds what only all records of a file show, and what changes each of its notes.
+struct FileTraits {
+  bool has_prose_for_patients = false, are_ids_numbers = false;
+  bool has_patients = false, has_note_ids = false;
+  bool repeats_plain_ids = false;  ///< A column such as "id" is then no ID of notes.
+
+  bool operator==(const FileTraits&) const = default;
+};
 
 /// Gives the notes that read_notes gives, but neither counts patients nor holds any out. It reads a
 /// large input again for each traversal. It holds all notes of a small input, a pipe or a health

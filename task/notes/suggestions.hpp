@@ -20,8 +20,7 @@ inline constexpr const char* suggesting_model_field = "hippocrypt_model";
 inline constexpr Finding unreviewed_suggestions{
     "unreviewed",
     "left out, as nobody has reviewed their suggestions (submit each in Label Studio, or delete "
-    "its "
-    "mark UNREVIEWED_SUGGESTIONS; see docs/how-to/annotation.md)",
+    "its mark UNREVIEWED_SUGGESTIONS; see docs/how-to/annotation.md)",
     true};
 
 inline constexpr Finding short_export{"short_export", "records in Label Studio's JSON-MIN or CSV"};

@@ -17,31 +17,22 @@
 namespace hippocrypt::notes {
 namespace {
 
-/// What the notes of a file must fulfil together: distinct note_ids and one split for each patient.
-class Registry {
- public:
-  /// Errors: malformed, mismatch.
-  Status add(const Note& note) {
-    const auto [patient, is_new] = patients_.try_emplace(note.patient_id, Patient{note.split, {}});
-    if (patient->second.split != note.split) {
-      return Error{Errc::mismatch, "this note's patient is in both splits"};
-    }
-    if (patient->second.note_ids.insert(note.note_id).second) return {};
-    return Error{Errc::malformed, "this note's patient already has a note with the same id"};
-  }
-
- private:
-  struct Patient {
-    Split split;
-    std::unordered_set<std::string_view> note_ids;
-  };
-  std::unordered_map<std::string_view, Patient> patients_;
+struct WrittenPatient {
+  Split split;
+  std::unordered_set<std::string_view> note_ids = {};
 };
+using WrittenPatients = std::unordered_map<std::string_view, WrittenPatient>;
 
 /// Errors: malformed, mismatch, limit_exceeded, io.
-Status append_note(const Note& note, const OriginMarks& origins, Registry& registry,
+Status append_note(const Note& note, const OriginMarks& origins, WrittenPatients& patients,
                    CaseLines& lines, std::size_t& bytes, AtomicFile& file) {
-  if (!note.patient_id.empty()) HIPPOCRYPT_TRY_VOID(registry.add(note));
+  if (!note.patient_id.empty()) {
+    WrittenPatient& patient = patients.try_emplace(note.patient_id, note.split).first->second;
+    if (patient.split != note.split)
+      return Error{Errc::mismatch, "this note's patient is in both splits"};
+    if (!patient.note_ids.insert(note.note_id).second)
+      return Error{Errc::malformed, "this note's patient already has a note with the same id"};
+  }
   HIPPOCRYPT_TRY(std::string line, lines.print(note));
   line = with_origin_marks(std::move(line), origins);
   bytes += line.size() + 1;
@@ -57,18 +48,17 @@ Status append_note(const Note& note, const OriginMarks& origins, Registry& regis
 Status write_lines(const std::filesystem::path& path, std::span<const Note> notes,
                    const OriginMarks& origins, const CaseReport& cases, Readers readers) {
   if (notes.empty()) return Error{Errc::malformed, path.string() + ": no notes to write"};
-  const auto is_nameless = [](const Note& note) { return note.patient_id.empty(); };
-  const auto nameless = std::count_if(notes.begin(), notes.end(), is_nameless);
+  const auto nameless = std::ranges::count(notes, "", &Note::patient_id);
   if (nameless > 0 && static_cast<std::size_t>(nameless) < notes.size()) {
     return Error{Errc::malformed, fmt::format("{}: {} notes have no patient, and others have",
                                               path.string(), nameless)};
   }
   HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path, readers));
-  Registry registry;
+  WrittenPatients patients;
   CaseLines lines{cases};
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < notes.size(); ++i) {
-    const Status status = append_note(notes[i], origins, registry, lines, bytes, file);
+    const Status status = append_note(notes[i], origins, patients, lines, bytes, file);
     if (status) continue;
     if (status.error().code == Errc::io) return status;
     return status.error().with_detail(

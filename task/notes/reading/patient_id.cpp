@@ -6,48 +6,28 @@
 #include <optional>
 
 #include "base/text.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
 /// [-]whole[.fraction][e[+-]exponent]
 struct WrittenNumber {
-  bool is_negative = false;
-  std::string_view whole, fraction;
-  std::optional<int> exponent;
+  std::string sign, whole, point, fraction, exponent;
+
+  int places() const { return exponent.empty() ? 0 : std::stoi(exponent); }
 };
 
-std::string_view take_digits(std::string_view& text) {
-  const std::size_t end = std::min(text.find_first_not_of("0123456789"), text.size());
-  const std::string_view digits = text.substr(0, end);
-  text.remove_prefix(end);
-  return digits;
-}
-
-bool take(std::string_view& text, std::string_view any_of) {
-  if (text.empty() || any_of.find(text.front()) == std::string_view::npos) return false;
-  text.remove_prefix(1);
-  return true;
-}
-
+/// Returns nothing for a text that is no number, or has only digits.
 std::optional<WrittenNumber> read_number(std::string_view text) {
+  static const RE2 form{R"((-?)(\d+)(?:([.,])(\d*))?(?:[eE]([-+]?\d\d?))?)"};
   WrittenNumber number;
-  number.is_negative = take(text, "-");
-  number.whole = take_digits(text);
+  if (text.find_first_of("-.eE") == text.npos ||
+      !RE2::FullMatch({text.data(), text.size()}, form, &number.sign, &number.whole, &number.point,
+                      &number.fraction, &number.exponent))
+    return {};
   // A decimal comma only before an exponent: 1,000 may be a thousand.
-  const bool has_exponent = text.find_first_of("eE") != std::string_view::npos;
-  if (take(text, has_exponent ? ".," : ".")) number.fraction = take_digits(text);
-  if (number.whole.empty()) return {};
-  if (take(text, "eE")) {
-    const bool is_minus = take(text, "-");
-    if (!is_minus) take(text, "+");
-    const std::string_view digits = take_digits(text);
-    if (digits.empty() || digits.size() > 2) return {};
-    int exponent = 0;
-    for (const char digit : digits) exponent = exponent * 10 + (digit - '0');
-    number.exponent = is_minus ? -exponent : exponent;
-  }
-  if (!text.empty()) return {};
+  if (number.point == "," && number.exponent.empty()) return {};
   return number;
 }
 
@@ -65,28 +45,22 @@ bool is_plain_word(std::string_view word) {
 
 /// Such a word stands before the number in an ID like "Patient 12".
 bool is_id_label(std::string_view word) {
-  constexpr std::string_view labels[] = {"patient", "subject", "participant", "person",
-                                         "proband", "case",    "study",       "subj"};
-  return std::ranges::find(labels, lower(word)) != std::end(labels);
+  return has_word("patient subject participant person proband case study subj", lower(word));
 }
 
 }  // namespace
 
 std::string plain_id(std::string_view text) {
   const auto number = read_number(text);
-  if (!number) return std::string{text};
-  std::string digits{number->whole};
-  std::string rest{number->fraction};
-  if (number->exponent) {
-    const auto places = static_cast<std::size_t>(std::max(0, *number->exponent));
-    if (*number->exponent < 0) return std::string{text};
-    rest.resize(std::max(rest.size(), places), '0');
-    digits += rest.substr(0, places);
-    rest.erase(0, places);
+  if (!number || number->places() < 0) return std::string{text};
+  const auto places = static_cast<std::size_t>(number->places());
+  std::string fraction = number->fraction;
+  fraction.resize(std::max(fraction.size(), places), '0');
+  if (!is_zeros(fraction.substr(places))) return std::string{text};
+  std::string digits = number->whole + fraction.substr(0, places);
+  if (!number->exponent.empty())
     digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));
-  }
-  if (!is_zeros(rest)) return std::string{text};
-  return (number->is_negative && !is_zeros(digits) ? "-" : "") + digits;
+  return is_zeros(digits) ? digits : number->sign + digits;
 }
 
 bool is_rounded_id(std::string_view text) {
@@ -94,8 +68,7 @@ bool is_rounded_id(std::string_view text) {
   constexpr int first_exponent = 11;
   constexpr std::size_t decimals = 5;
   const auto number = read_number(text);
-  return number && number->exponent && *number->exponent >= first_exponent &&
-         number->fraction.size() == decimals;
+  return number && number->places() >= first_exponent && number->fraction.size() == decimals;
 }
 
 std::string canonical_id(std::string_view id, bool keeps_case) {
@@ -130,7 +103,8 @@ std::optional<std::string_view> id_by_pattern(const RE2& pattern, std::string_vi
 }
 
 bool is_placeholder_id(std::string_view id) {
-  const bool is_negative = take(id, "-");
+  const bool is_negative = id.starts_with('-');
+  if (is_negative) id.remove_prefix(1);
   if (id.empty()) return false;
   const bool is_nines = id.find_first_not_of('9') == std::string_view::npos;
   return is_zeros(id) || (is_negative ? is_nines || id == "1" : is_nines && id.size() >= 4);

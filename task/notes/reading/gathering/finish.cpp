@@ -42,9 +42,7 @@ bool merge_duplicate(Note& first, Note& again) {
   Annotations merged = own.mentions.empty() && own.labels.empty() ? added : own;
   for (const std::string& label : added.labels) {
     if (merged.labels.size() > max_case_labels) break;  // which keeps the time linear
-    if (std::ranges::find(merged.labels, label) == merged.labels.end()) {
-      merged.labels.push_back(label);
-    }
+    if (!std::ranges::contains(merged.labels, label)) merged.labels.push_back(label);
   }
   first.annotate(std::move(merged));
   again.annotations.reset();
@@ -128,17 +126,14 @@ Error NoteSource::no_notes() {
     reasons.push_back(fmt::format("files without notes: {}", report.ignored_files.size()));
   }
   if (!reasons.empty()) {
-    reasons.insert(reasons.end(), counted.remarks.begin(), counted.remarks.end());
-  }
-  if (reasons.empty()) {
-    if (!catalogue.used().text.empty()) {
-      reasons.emplace_back("there is a header, but no row below it");
-    } else if (report.format == NoteFormat::folder) {
-      reasons.emplace_back("it holds no files, or only hidden ones");
-    } else {
-      reasons.emplace_back(report.lines == report.blank_lines ? "the file is empty"
-                                                              : "no record in it is a note");
-    }
+    reasons.append_range(counted.remarks);
+  } else if (!catalogue.used().text.empty()) {
+    reasons.emplace_back("there is a header, but no row below it");
+  } else if (report.format == NoteFormat::folder) {
+    reasons.emplace_back("it holds no files, or only hidden ones");
+  } else {
+    reasons.emplace_back(report.lines == report.blank_lines ? "the file is empty"
+                                                            : "no record in it is a note");
   }
   return in_file(path, {Errc::malformed, fmt::format("no notes; {}", fmt::join(reasons, "; "))});
 }

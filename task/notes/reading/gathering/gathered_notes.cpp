@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/text.hpp"
-
 namespace hippocrypt::notes {
 
 void GatheredNotes::add(Note note, const NoteOrigin& origin) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <span>
 #include <tuple>
 
@@ -79,9 +80,17 @@ std::vector<std::uint32_t> rows_by_note(const GatheredNotes& gathered) {
   std::ranges::sort(keys, [&](const auto& a, const auto& b) {
     return a.first != b.first ? a.first < b.first : order(a.second) < order(b.second);
   });
-  std::vector<std::uint32_t> rows(keys.size());
-  std::ranges::transform(keys, rows.begin(), [](const auto& key) { return key.second; });
-  return rows;
+  return keys | std::views::values | std::ranges::to<std::vector>();
+}
+
+/// Divides the rows wherever the `id` of their notes changes.
+std::vector<std::span<const std::uint32_t>> rows_with_same(std::string Note::*id,
+                                                           std::span<const std::uint32_t> rows,
+                                                           const GatheredNotes& gathered) {
+  const auto is_same = [&](auto a, auto b) {
+    return gathered.notes[a].*id == gathered.notes[b].*id;
+  };
+  return {std::from_range, rows | std::views::chunk_by(is_same)};
 }
 
 class RowJoiner {
@@ -105,12 +114,7 @@ class RowJoiner {
 };
 
 Status RowJoiner::join_id(std::span<const std::uint32_t> rows) {
-  std::vector<std::span<const std::uint32_t>> notes;
-  for (std::size_t begin = 0, end = 0; begin < rows.size(); begin = end) {
-    const std::string& patient = gathered_.notes[rows[begin]].patient_id;
-    while (end < rows.size() && gathered_.notes[rows[end]].patient_id == patient) ++end;
-    notes.push_back(rows.subspan(begin, end - begin));
-  }
+  const auto notes = rows_with_same(&Note::patient_id, rows, gathered_);
   HIPPOCRYPT_TRY_VOID(check_patients(notes));
   for (const auto note : notes) {
     if (note.size() > 1) HIPPOCRYPT_TRY_VOID(join_note(note));
@@ -120,10 +124,8 @@ Status RowJoiner::join_id(std::span<const std::uint32_t> rows) {
 
 /// Refuses rows that begin where those of another patient end, because they continue that note.
 Status RowJoiner::check_patients(std::span<const std::span<const std::uint32_t>> notes) const {
-  std::uint32_t earliest_end = notes.front().back();
-  for (const auto note : notes) {
-    if (number(note.back()) < number(earliest_end)) earliest_end = note.back();
-  }
+  const auto last_number = [this](const auto& note) { return number(note.back()); };
+  const std::uint32_t earliest_end = std::ranges::min(notes, {}, last_number).back();
   for (const auto note : notes) {
     const std::uint32_t start = number(note.front());
     if (start == no_number || start < 2 || start <= number(earliest_end)) continue;
@@ -199,11 +201,8 @@ std::uint32_t read_row_number(std::string_view value) {
 Status join_rows(GatheredNotes& gathered, NoteFileReport& report) {
   const std::vector<std::uint32_t> rows = rows_by_note(gathered);
   RowJoiner joiner{gathered, report};
-  for (std::size_t begin = 0, end = 0; begin < rows.size(); begin = end) {
-    const std::string& id = gathered.notes[rows[begin]].note_id;
-    while (end < rows.size() && gathered.notes[rows[end]].note_id == id) ++end;
-    if (end - begin == 1) continue;
-    HIPPOCRYPT_TRY_VOID(joiner.join_id(std::span{rows}.subspan(begin, end - begin)));
+  for (const auto of_id : rows_with_same(&Note::note_id, rows, gathered)) {
+    if (of_id.size() > 1) HIPPOCRYPT_TRY_VOID(joiner.join_id(of_id));
   }
   if (gathered.filter([&](std::size_t i) { return !joiner.is_joined(i); }) > 0 &&
       report.count_of(joined_notes_finding.key) > 0) {

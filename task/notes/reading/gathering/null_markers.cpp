@@ -41,10 +41,8 @@ void NullMarkers::clear(std::string& value, ValueKind kind) {
   if (!is_null_marker(value, kind)) return;
   ++count_;
   const std::string_view spelling = without_outer_spaces(value);
-  if (spellings_.size() < most_spellings &&
-      std::ranges::find(spellings_, spelling) == spellings_.end()) {
+  if (spellings_.size() < most_spellings && !std::ranges::contains(spellings_, spelling))
     spellings_.emplace_back(spelling);
-  }
   value.clear();
 }
 

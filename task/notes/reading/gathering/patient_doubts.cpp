@@ -26,8 +26,7 @@ bool are_own_names(const std::vector<std::string>& names) {
 }
 
 bool names_a_file(const std::string& field) {
-  const std::string name = simplified(field);
-  return name.find("file") != std::string::npos || name.find("barcode") != std::string::npos;
+  return simplified(field).contains("file") || simplified(field).contains("barcode");
 }
 
 std::string pattern_advice(const std::string& field) {

@@ -38,10 +38,9 @@ Split side_of(GivenSplit split) {
 constexpr std::uint64_t a_tenth = std::numeric_limits<std::uint64_t>::max() / 10;
 
 std::uint64_t draw_of(std::string_view patient_id) {
-  Sha256 hash;
   // Another constant would train on patients that earlier runs have evaluated with.
   const Hash256 digest =
-      hash.add_field("hippocrypt held-out patients 1").add_field(patient_id).finish();
+      Sha256{}.add_field("hippocrypt held-out patients 1").add_field(patient_id).finish();
   std::uint64_t draw = 0;
   for (std::size_t i = 0; i < sizeof draw; ++i) draw = draw << 8 | digest[i];
   return draw;
@@ -66,8 +65,7 @@ std::vector<Split> split_patients(const std::vector<Note>& notes,
 
 /// Stands for the patient where the file names none: the same in every export.
 std::string id_of_text(const Note& note) {
-  Sha256 hash;
-  const Hash256 digest = hash.add_field(whole_text(note)).finish();
+  const Hash256 digest = Sha256{}.add_field(whole_text(note)).finish();
   return "text-" + to_hex(ByteView{digest}.first(8));
 }
 
