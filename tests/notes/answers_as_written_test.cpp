@@ -36,7 +36,7 @@ TEST_F(AnswersAsWrittenTest, MarkupIsConvertedOnlyInInputs) {
     const Note& note = file.notes.at(0);
     EXPECT_EQ(note.turns.empty() ? note.prompt : note.turns.front().text, "a & b");
     EXPECT_EQ(last_answer(note), "<b>a</b> &amp; b");
-    EXPECT_EQ(file.report.count_of(markup_on_both_sides.key), 1U);
+    EXPECT_EQ(file.report.count_of(answer_markup.key), 1U);
     EXPECT_EQ(last_answer(notes_of(bytes, verbatim_reading(options)).notes.at(0)),
               last_answer(note));
     options.is_of_earlier_run = true;

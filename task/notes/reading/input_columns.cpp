@@ -123,9 +123,7 @@ Result<FieldChoice> FieldFinder::choose_composed(std::vector<std::string> names)
     if (one.name == "text") {
       HIPPOCRYPT_TRY(place, place_of_text(names));
     }
-    if (!place) {
-      return missing_column(one.name);
-    }
+    if (!place) return missing_column(one.name);
     if (simplified(names[*place]) == simplified(names_.answer)) {
       return Error{
           Errc::malformed,

@@ -79,7 +79,6 @@ std::vector<Notice> notices_about_pairs(const NoteFileReport& report, const Read
   };
   warn_of(doubtful_answers);
   warn_of(learned_prompt_answers);
-  warn_of(markup_on_both_sides);
   if (reads_inputs) warn_of(json_messages);
   return notices;
 }

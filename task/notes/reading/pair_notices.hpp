@@ -18,13 +18,11 @@ inline constexpr Finding unknown_answers{"unknown_answers",
 inline constexpr Finding blank_answers{.key = "blank_answers",
                                        .words = "blank answers that mean none",
                                        .differs_in_earlier_run = true};
-inline constexpr Finding answer_markup{.key = "answer_markup",
-                                       .words = "answers that keep their RTF or HTML",
-                                       .differs_in_earlier_run = true};
-inline constexpr Finding markup_on_both_sides{
-    "markup_on_both_sides",
-    "answers that keep their RTF or HTML, while their input loses its own (give --markup keep if "
-    "they copy it from there)"};
+inline constexpr Finding answer_markup{
+    .key = "answer_markup",
+    .words = "answers that keep their RTF or HTML (--markup keep lets inputs keep theirs too)",
+    .changes_reading = true,
+    .differs_in_earlier_run = true};
 inline constexpr Finding rejected_answers{
     "rejected_answers", "answers left out, as their label is false (--label none keeps them)",
     true};

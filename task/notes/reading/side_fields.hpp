@@ -3,7 +3,6 @@
 // the fields to keep, a plain ID, and a label under a name such as "category".
 
 #include <cstddef>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>

@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
-#include <algorithm>
-
 #include "base/placeholders.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
@@ -42,38 +40,29 @@ Status check_source_options(const ReadOptions& options) {
   return {};
 }
 
-/// Returns whether converting would change a text.
-bool holds_markup(std::string text) {
+/// An answer stays as it is, unless it lists facts that must quote their converted document.
+Status convert_answer(std::string& answer, const Note& note, const ReadOptions& options,
+                      NoteFileReport& report) {
+  if (options.is_of_earlier_run || note.has_facts()) return convert_markup(answer, report);
   NoteFileReport counts;
-  return !convert_markup(text, counts) || !counts.findings.empty();
+  if (std::string copy = answer; convert_markup(copy, counts) && counts.findings.empty()) return {};
+  const bool writes_answers = options.asked.reads_inputs || options.pairs.has_second_rules;
+  if (!writes_answers && parse_facts(answer)) return convert_markup(answer, report);
+  report.count(answer_markup);
+  return {};
 }
 
-/// Converts inputs. An answer stays as it is, unless it lists facts that must quote the document.
 Status convert_note_markup(Note& note, const ReadOptions& options, NoteFileReport& report) {
   if (note.is_plain()) return convert_markup(note.text, report);
-  const auto conversions = [&] {
-    return report.count_of(html_finding.key) + report.count_of(rtf_finding.key);
-  };
-  const std::size_t before = conversions();
-  const bool writes_answers = options.asked.reads_inputs || options.pairs.has_second_rules;
-  bool keeps_markup = false;
-  const auto convert = [&](std::string& text, bool is_answer) -> Status {
-    if (!is_answer || options.is_of_earlier_run || note.has_facts())
-      return convert_markup(text, report);
-    if (!holds_markup(text)) return {};
-    if (!writes_answers && parse_facts(text)) return convert_markup(text, report);
-    keeps_markup = true;
-    return {};
-  };
-  for (Turn& turn : note.turns)
-    HIPPOCRYPT_TRY_VOID(convert(turn.text, turn.role == Role::assistant));
+  for (auto& [role, text, is_learned] : note.turns) {
+    HIPPOCRYPT_TRY_VOID(role == Role::assistant ? convert_answer(text, note, options, report)
+                                                : convert_markup(text, report));
+  }
   const PromptPair given = prompt_pair(note);
   PromptPair converted = given;
-  HIPPOCRYPT_TRY_VOID(convert(converted.prompt, false));
-  HIPPOCRYPT_TRY_VOID(convert(converted.completion, true));
+  HIPPOCRYPT_TRY_VOID(convert_markup(converted.prompt, report));
+  HIPPOCRYPT_TRY_VOID(convert_answer(converted.completion, note, options, report));
   if (converted != given) set_prompt_pair(note, std::move(converted));
-  if (keeps_markup) report.count(answer_markup);
-  if (keeps_markup && conversions() > before) report.count(markup_on_both_sides);
   return {};
 }
 
@@ -299,11 +288,9 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
     if (place && origin.is_cell) null_markers_.clear(record.values[*place], ValueKind::part);
   }
   // A missing label leaves the note as it was, so it is not counted.
-  if (const auto label = choice[FieldRole::label];
-      label && is_null_marker(record.values[*label], ValueKind::part)) {
-    record.values[*label].clear();
-  }
   const auto label = choice[FieldRole::label];
+  if (label && is_null_marker(record.values[*label], ValueKind::part))
+    record.values[*label].clear();
   origin.is_coded = record.marks.is_done || !choice[FieldRole::text] ||
                     (label ? !is_blank(record.values[*label]) : record.marks.has_class_cells);
   if (options().is_verbatim) keep_own_text(choice, record);

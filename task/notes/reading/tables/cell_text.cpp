@@ -46,12 +46,10 @@ void decode_cell_escapes(std::string& text) {
 bool fills_cell(std::string_view text) {
   constexpr std::size_t most = 32'767;
   if (text.size() < most) return false;
-  std::size_t characters = 0, pairs = 0;  // Excel counts UTF-16 units, other programs characters.
-  for (const char c : text) {
-    if ((c & 0xC0) != 0x80) ++characters;
-    if ((c & 0xF8) == 0xF0) ++pairs;
-  }
-  return characters == most || characters + pairs == most;
+  // Excel counts UTF-16 units, other programs characters.
+  const std::size_t characters = count_characters(text);
+  const auto pairs = std::ranges::count_if(text, [](char c) { return (c & 0xF8) == 0xF0; });
+  return characters == most || characters + static_cast<std::size_t>(pairs) == most;
 }
 
 std::string plain_number(std::string_view stored) {

@@ -13,7 +13,7 @@ void decode_cell_escapes(std::string& text);
 /// Returns whether a text is exactly as long as Excel allows, so that it was probably cut off.
 bool fills_cell(std::string_view text);
 
-/// Stands for a format that shown_number cannot apply, as fractions and durations are.
+/// Stands for a format that shown_number cannot apply, as those of fractions are.
 inline constexpr std::string_view unknown_format = "?/?";
 
 /// Returns a stored number with at most 15 decimals, and without an exponent if it is whole.
@@ -23,7 +23,7 @@ std::string plain_number(std::string_view stored);
 std::string id_in_format(std::string plain, std::string_view format);
 
 /// Returns a plain number as Excel shows it in English, or nothing if the format is unknown. A
-/// date counts from `first_day`.
+/// date counts from `first_day`, and is given in ISO 8601.
 std::optional<std::string> shown_number(std::string_view plain, std::string_view format,
                                         double first_day);
 

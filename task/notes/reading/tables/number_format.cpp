@@ -1,11 +1,8 @@
 // Shows a number in one of Excel's formats (ECMA-376, part 1, section 18.8.31).
 
-#include <fmt/format.h>
+#include <fmt/chrono.h>
 
 #include <cmath>
-#include <ctime>
-#include <iomanip>
-#include <sstream>
 #include <vector>
 
 #include "base/characters.hpp"
@@ -24,8 +21,7 @@ constexpr std::string_view digit_places = "0#?";
 struct FormatSection {
   std::string text;
   std::string codes;  ///< has each byte of the text in lower case, or a quote for a literal one
-  std::string_view condition;
-  bool has_layout = false;  ///< a colour, a condition, a currency or padding
+  bool has_layout = false;  ///< a colour, a currency or padding
 
   void replace(std::size_t at, std::size_t count, std::string_view literal) {
     text.replace(at, count, literal);
@@ -47,8 +43,9 @@ std::vector<FormatSection> format_sections(std::string_view format) {
       section.add(cut_at(format, '"'));
     } else if (c == '[') {
       std::string_view inside = cut_at(format, ']');
-      if (inside.find_first_of("<=>") == 0) section.condition = inside;
-      if (has_word("h hh m mm s ss", lower(inside))) return format_sections(unknown_format);
+      const bool is_condition = inside.find_first_of("<=>") == 0;
+      if (is_condition || has_word("h hh m mm s ss", lower(inside)))
+        return format_sections(unknown_format);
       if (inside.starts_with('$')) section.add(cut_at(inside, '-').substr(1));
     } else if ((c == '\\' || c == '_' || c == '*') && !format.empty()) {
       if (c == '\\') section.add(format.substr(0, 1));
@@ -61,23 +58,6 @@ std::vector<FormatSection> format_sections(std::string_view format) {
     }
   }
   return sections;
-}
-
-/// Without conditions, the sections are for positive numbers, negative ones, zero and text.
-FormatSection section_for(double value, std::vector<FormatSection> sections) {
-  if (sections.size() > 1 && sections.back().codes.contains('@')) sections.pop_back();
-  if (sections.size() > 1 && sections[0].condition.empty()) {
-    sections[0].condition = sections.size() == 2 ? ">=0" : ">0";
-    sections[1].condition = "<0";
-  }
-  for (const FormatSection& section : sections) {
-    const std::string_view sign =
-        section.condition.substr(0, section.condition.find_first_not_of("<=>"));
-    const double limit = parse_number<double>(section.condition.substr(sign.size())).value_or(0);
-    if (sign.empty() || sign.contains(value < limit ? '<' : value > limit ? '>' : '='))
-      return section;
-  }
-  return sections.back();
 }
 
 /// Writes digits into the places before `end`, from the right. The first place takes all the rest.
@@ -129,37 +109,15 @@ std::string decimal_text(double value, FormatSection section) {
   return section.text;
 }
 
-/// Gives the codes of dates in strftime's notation. "n" stands for minutes, and "i" for the hours
-/// before AM or PM.
-constexpr std::pair<std::string_view, std::string_view> date_codes[] = {
-    {"yyy yyyy", "%Y"}, {"y yy", "%y"}, {"mmmm", "%B"}, {"mmm", "%b"}, {"mm", "%m"}, {"m", "%-m"},
-    {"dddd", "%A"},     {"ddd", "%a"},  {"dd", "%d"},   {"d", "%-d"},  {"hh", "%H"}, {"h", "%-H"},
-    {"ii", "%I"},       {"i", "%-I"},   {"nn", "%M"},   {"n", "%-M"},  {"ss", "%S"}, {"s", "%-S"}};
-
-/// `days` count from the last day of 1899 but one.
-std::optional<std::string> date_text(double days, FormatSection section) {
+/// Returns the date, the time or both, as the format has them, in ISO 8601.
+std::optional<std::string> date_text(double days, const std::string& codes) {
   constexpr double days_before_1970 = 25'569, days_before_10000 = 2'958'466;
-  const std::time_t seconds = std::llround((days - days_before_1970) * 86'400);
-  std::tm time{};
-  if (days >= days_before_10000 || gmtime_r(&seconds, &time) == nullptr) return {};
-  std::string& codes = section.codes;
-  if (const std::size_t at = codes.find("am/pm"); at != codes.npos) {
-    section.replace(at, 5, time.tm_hour < 12 ? "AM" : "PM");
-    std::ranges::replace(codes, 'h', 'i');
-  }
-  char before = '\0';
-  for (std::size_t at = 0; (at = codes.find_first_of("ymdhis")) != codes.npos;) {
-    std::string code = codes.substr(at, codes.find_first_not_of(codes[at], at) - at);
-    const std::size_t next = codes.find_first_of("ymdhis", at + code.size());
-    if (before == 'h' || before == 'i' || (next != codes.npos && codes[next] == 's'))
-      std::ranges::replace(code, 'm', 'n');
-    before = code.front();
-    const std::string notation{look_up_word<date_codes>(code)};
-    if (notation.empty()) return {};
-    section.replace(at, code.size(),
-                    (std::ostringstream{} << std::put_time(&time, notation.c_str())).str());
-  }
-  return codes.contains('0') ? std::nullopt : std::optional{section.text};
+  if (days < 0 || days >= days_before_10000) return {};
+  const std::tm time = fmt::gmtime(std::time_t{std::llround((days - days_before_1970) * 86'400)});
+  if (codes.find_first_of("hs") == codes.npos) return fmt::format("{:%F}", time);
+  const std::string date =
+      codes.find_first_of("yd") == codes.npos ? "" : fmt::format("{:%F} ", time);
+  return date + fmt::format(fmt::runtime(codes.contains('s') ? "{:%T}" : "{:%R}"), time);
 }
 
 /// Excel shows eleven characters. A whole number keeps all its digits, as it may be a code.
@@ -190,14 +148,17 @@ std::optional<std::string> shown_number(std::string_view plain, std::string_view
   const auto value = parse_number<double>(plain);
   if (!value || !(std::abs(*value) < largest)) return {};
   const double size = std::abs(*value);
-  FormatSection section = section_for(*value, format_sections(format));
+  // The sections are for positive numbers, negative ones, zero and text.
+  const std::vector<FormatSection> sections = format_sections(format);
+  std::size_t place = *value > 0 ? 0 : *value < 0 ? 1 : 2;
+  if (place >= sections.size() || sections[place].codes.contains('@')) place = 0;
+  FormatSection section = sections[place];
   const std::string& codes = section.codes;
-  const bool has_minus = *value < 0 && section.condition != "<0";
   if (const std::size_t at = std::min(codes.find("general"), codes.find('@')); at != codes.npos) {
     const std::string general = general_text(plain.substr(*value < 0 ? 1 : 0), size);
     section.replace(at, codes[at] == '@' ? 1 : std::string_view{"general"}.size(), general);
   } else if (codes.find_first_of("ymdhs") != codes.npos) {
-    return *value < 0 ? std::nullopt : date_text(first_day + *value, section);
+    return date_text(first_day + *value, codes);
   } else if (codes.starts_with("0.0") && codes.ends_with("0e+00")) {
     return fmt::format("{:.{}E}", *value, codes.find('e') - 2);
   } else if (codes.find_first_of("/e") != codes.npos) {
@@ -206,7 +167,8 @@ std::optional<std::string> shown_number(std::string_view plain, std::string_view
     section.text = decimal_text(size, section);
   }
   const bool is_zero = section.text.find_first_of("123456789") == section.text.npos;
-  return (has_minus && !is_zero ? "-" : "") + std::string{without_outer_spaces(section.text)};
+  return (*value < 0 && place == 0 && !is_zero ? "-" : "") +
+         std::string{without_outer_spaces(section.text)};
 }
 
 }  // namespace hippocrypt::notes

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <span>
 #include <utility>
 #include <vector>
@@ -20,6 +21,9 @@ constexpr Finding quotes_kept_as_text{"quotes_as_text", "rows whose quotes were 
                                       false, true};
 
 bool cell_has_digit(std::string_view cell) { return std::ranges::any_of(cell, is_digit); }
+bool is_whole_number_cell(std::string_view cell) {
+  return !cell.empty() && std::ranges::all_of(cell, is_digit);
+}
 
 /// Returns an ID with one 'a' for each run of letters and without digits and spaces: "a-" of
 /// "PT-17".
@@ -35,7 +39,7 @@ std::string id_frame(std::string_view id) {
 /// Returns whether two cells could be IDs of one system.
 bool have_one_id_form(std::string_view a, std::string_view b) {
   if (a.empty() || b.empty() || std::max(a.size(), b.size()) > max_name_bytes) return false;
-  if (std::ranges::all_of(a, is_digit) && std::ranges::all_of(b, is_digit)) return true;
+  if (is_whole_number_cell(a) && is_whole_number_cell(b)) return true;
   const bool has_same_words = std::ranges::count(a, ' ') == std::ranges::count(b, ' ');
   if (cell_has_digit(a) != cell_has_digit(b)) return false;
   if (!cell_has_digit(a)) return has_same_words;
@@ -59,10 +63,7 @@ bool is_code_like(std::string_view cell, std::string_view id) {
 }
 
 bool says_no_patient(std::string_view id) {
-  constexpr std::string_view words[] = {"",       "null",   "\\n",  "na",  "n/a",    "#n/a",
-                                        "<na>",   "nan",    "none", "nil", "-",      "?",
-                                        "(null)", "<null>", ".",    "--",  "[null]", "unknown"};
-  return std::ranges::find(words, lower(id)) != std::end(words);
+  return id.empty() || is_null_marker(id, ValueKind::id);
 }
 
 bool begins_with_space(std::span<const std::string> cells, std::size_t place) {
@@ -71,13 +72,11 @@ bool begins_with_space(std::span<const std::string> cells, std::size_t place) {
 
 /// Returns whether a line has numbers wherever `row` has them before its first line break.
 bool repeats_numbers(std::string_view line, std::span<const std::string> row, char separator) {
-  const auto is_number = [](std::string_view cell) {
-    return !cell.empty() && std::ranges::all_of(cell, is_digit);
-  };
   for (const std::string& own : row) {
     if (own.find('\n') != std::string::npos) break;
     const std::string_view cell = without_outer_spaces(cut_at(line, separator));
-    if (is_number(own) && !have_one_id_form(cell, own) && !says_no_patient(cell)) return false;
+    if (is_whole_number_cell(own) && !have_one_id_form(cell, own) && !says_no_patient(cell))
+      return false;
   }
   return true;
 }
@@ -190,22 +189,16 @@ Status RowCheck::check_quotes(const TextRows& rows) {
 
 Status RowCheck::check_width(const TextRows& rows) const {
   const std::span<const std::string> cells = rows.cells();
-  const auto is_empty = [](const std::string& cell) { return is_blank(cell); };
-  if (cells.size() <= dialect_.columns ||
-      std::ranges::all_of(cells.subspan(dialect_.columns), is_empty)) {
-    return {};
-  }
+  if (std::ranges::all_of(cells | std::views::drop(dialect_.columns), is_blank)) return {};
   std::string detail = fmt::format(
       "the row has {} cells, but the header in line {} names {} columns; put texts that hold {} in "
       "quotes",
       cells.size(), header_line_, dialect_.columns,
       dialect_.separator == '\t' ? "tabs" : fmt::format("'{}'", dialect_.separator));
-  const auto has = [&rows](const std::string& marks) {
-    return rows.written().find(marks) != std::string_view::npos;
-  };
-  if (has({'\\', dialect_.separator}) && dialect_.quotes != TableQuotes::backslash) {
+  if (rows.written().contains(std::string{'\\', dialect_.separator}) &&
+      dialect_.quotes != TableQuotes::backslash) {
     detail += "; if a backslash escapes them, use " + how_to_set("quotes", "backslash");
-  } else if (has("\"")) {
+  } else if (rows.written().contains('"')) {
     detail += quote_remedy(rows.written());
   }
   return source_.at(rows.line(), {Errc::malformed, detail});
@@ -271,10 +264,10 @@ Status RowCheck::check_continuation(const TextRows& rows, std::size_t patient) {
 
 void RowCheck::remark_on_escapes(const TextRows& rows) {
   const std::string_view row = rows.written();
-  const auto has = [row](std::string_view marks) { return row.find(marks) != row.npos; };
-  if (has_remarked_ || rows.quoting().ends_row || !has("\\")) return;
-  const bool has_breaks = dialect_.separator != ',' && has("\\n") && !has("{\\rtf");
-  if (!has_breaks && !(rows.quoting().is_bare && has("\\\""))) return;
+  if (has_remarked_ || rows.quoting().ends_row || !row.contains("\\")) return;
+  const bool has_breaks =
+      dialect_.separator != ',' && row.contains("\\n") && !row.contains("{\\rtf");
+  if (!has_breaks && !(rows.quoting().is_bare && row.contains("\\\""))) return;
   has_remarked_ = true;
   std::string remark =
       "texts hold \\n or \\\"; if these are escapes, as databases write them, use " +

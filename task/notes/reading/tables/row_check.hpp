@@ -3,7 +3,6 @@
 // What it sees in one row may refuse the file, but it never changes how another row is read.
 
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 

@@ -31,15 +31,11 @@ std::optional<std::size_t> take_sheet_column(std::string_view& reference) {
   return column == 0 ? std::nullopt : std::optional{column - 1};
 }
 
-/// Makes line breaks what they are in the cells of a text table.
-void drop_cell_carriage_returns(std::string& text) {
-  if (text.find('\r') != text.npos) text = replace_all(text, "\r\n", "\n");
-}
-
 class SheetRowHandler final : public PartHandler {
  public:
-  SheetRowHandler(const Workbook& book, const std::function<Result<bool>(SheetRow&)>& take)
-      : book_{book}, take_{take} {}
+  SheetRowHandler(const Workbook& book, const std::function<Result<bool>(SheetRow&)>& take,
+                  std::span<const std::size_t> shown_columns)
+      : book_{book}, take_{take}, shown_columns_{shown_columns} {}
 
   Status begin(std::string_view name, const XmlAttributes& attributes) override {
     is_in_data_ |= name == "sheetData";
@@ -73,6 +69,7 @@ class SheetRowHandler final : public PartHandler {
 
   const Workbook& book_;
   const std::function<Result<bool>(SheetRow&)>& take_;
+  std::span<const std::size_t> shown_columns_;
   SheetRow row_;
   RichText rich_;
   std::string type_, value_;  // of the cell
@@ -91,7 +88,6 @@ Status SheetRowHandler::begin_row(const XmlAttributes& attributes) {
   row_.is_hidden = hidden == "1" || hidden == "true";
   row_.cells.clear();
   row_.flaws.clear();
-  row_.numbers.clear();
   next_column_ = row_bytes_ = 0;
   return {};
 }
@@ -126,7 +122,10 @@ Status SheetRowHandler::make_value_text() {
     if (is_whole_number && plain.size() > kept_digits) mark(CellFlaw::rounded);
     const std::string_view format = book_.format_of(style_);
     value_ = id_in_format(plain, format);
-    if (column_ < max_columns) row_.numbers.push_back({column_, plain, format});
+    if (!std::ranges::binary_search(shown_columns_, column_)) return {};
+    const auto text = shown_number(plain, format, book_.first_day);
+    if (text != value_) mark(text ? CellFlaw::shown : CellFlaw::unshown);
+    value_ = text.value_or(value_);
   } else {
     if (type_ == "s") {
       const auto shared =
@@ -136,7 +135,7 @@ Status SheetRowHandler::make_value_text() {
     }
     decode_cell_escapes(value_);
     if (fills_cell(value_)) mark(CellFlaw::cut);
-    drop_cell_carriage_returns(value_);
+    if (value_.contains('\r')) value_ = replace_all(value_, "\r\n", "\n");  // as in a text table
   }
   return {};
 }
@@ -193,9 +192,10 @@ struct SheetMergeHandler final : PartHandler {
 }  // namespace
 
 Status read_sheet_rows(const Workbook& book, const Sheet& sheet,
-                       const std::function<Result<bool>(SheetRow&)>& take) {
+                       const std::function<Result<bool>(SheetRow&)>& take,
+                       std::span<const std::size_t> shown_columns) {
   if (sheet.part.empty()) return {};
-  SheetRowHandler handler{book, take};
+  SheetRowHandler handler{book, take, shown_columns};
   return book.read_part(sheet.part, handler);
 }
 

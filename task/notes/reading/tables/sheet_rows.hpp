@@ -18,12 +18,8 @@ enum class CellFlaw : std::uint8_t {
   no_value,  ///< an error such as #N/A, or a formula that was never calculated; the cell is empty
   cut,       ///< as long as Excel allows
   rounded,   ///< a number with more digits than Excel keeps
-};
-
-struct NumberCell {
-  std::size_t column = 0;
-  std::string plain;
-  std::string_view format;
+  shown,     ///< a number that its format changes
+  unshown,   ///< a number whose format is unknown
 };
 
 struct SheetRow {
@@ -31,13 +27,13 @@ struct SheetRow {
   bool is_hidden = false;
   std::vector<std::string> cells;                       ///< up to the last that is not blank
   std::vector<std::pair<std::size_t, CellFlaw>> flaws;  ///< with their columns
-  std::vector<NumberCell> numbers;  ///< which `cells` has as IDs; see id_in_format
 };
 
 /// Calls `take` for each row that is not blank, until it returns false. Errors name file and row:
-/// those of Workbook::read_part and of `take`.
+/// those of Workbook::read_part and of `take`. Outside `shown_columns`, numbers are read as IDs.
 Status read_sheet_rows(const Workbook& book, const Sheet& sheet,
-                       const std::function<Result<bool>(SheetRow&)>& take);
+                       const std::function<Result<bool>(SheetRow&)>& take,
+                       std::span<const std::size_t> shown_columns = {});
 
 /// Gives the last row of merged cells by their column and their first row.
 using MergedCells = std::map<std::pair<std::size_t, std::size_t>, std::size_t>;

@@ -8,7 +8,6 @@
 #include "base/characters.hpp"
 #include "base/parse.hpp"
 #include "base/trim.hpp"
-#include "base/utf8.hpp"
 #include "task/notes/reading/patient_id.hpp"
 #include "task/notes/reading/tables/table_opener.hpp"
 #include "task/notes/suggestions.hpp"

@@ -1,6 +1,5 @@
 #include "task/notes/reading/tables/text_rows.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "task/notes/limits.hpp"

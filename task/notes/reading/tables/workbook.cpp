@@ -15,28 +15,15 @@
 namespace hippocrypt::notes {
 namespace {
 
-/// Gives Excel's built-in formats by their IDs. Dates that depend on the country are in ISO 8601.
-constexpr std::pair<std::string_view, std::string_view> built_in_formats[] = {
-    {"0 49", "@"},
-    {"1", "0"},
-    {"2", "0.00"},
-    {"3", "#,##0"},
-    {"4", "#,##0.00"},
-    {"9", "0%"},
-    {"10", "0.00%"},
-    {"11", "0.00E+00"},
-    {"14", "yyyy-mm-dd"},
-    {"15", "d-mmm-yy"},
-    {"16", "d-mmm"},
-    {"17", "mmm-yy"},
-    {"18", "h:mm AM/PM"},
-    {"19", "h:mm:ss AM/PM"},
-    {"20", "h:mm"},
-    {"21", "h:mm:ss"},
-    {"22", "yyyy-mm-dd h:mm"},
-    {"37 38", "#,##0;(#,##0)"},
-    {"39 40", "#,##0.00;(#,##0.00)"},
-    {"45", "mm:ss"}};
+/// Returns one of Excel's built-in formats. Of a date, only the parts matter.
+std::string_view built_in_format(std::size_t id) {
+  constexpr std::string_view first[] = {"@", "0",  "0.00",  "#,##0",    "#,##0.00", "",  "",   "",
+                                        "",  "0%", "0.00%", "0.00E+00", "",         "",  "d",  "d",
+                                        "d", "d",  "h",     "s",        "h",        "s", "d h"};
+  if (id < std::size(first) && !first[id].empty()) return first[id];
+  if (id >= 37 && id <= 40) return id < 39 ? "#,##0;(#,##0)" : "#,##0.00;(#,##0.00)";
+  return id == 49 ? "@" : unknown_format;
+}
 
 Error workbook_above(std::size_t limit, const char* what) {
   return {Errc::limit_exceeded,
@@ -129,6 +116,7 @@ struct WorkbookStyles final : PartHandler {
   explicit WorkbookStyles(Workbook& workbook) : book{workbook} {}
 
   Status begin(std::string_view name, const XmlAttributes& attributes) override {
+    if (is_done) return {};
     is_in_cell_formats |= name == "cellXfs";
     if (book.formats.size() + book.format_ids.size() == max_cell_formats) {
       return workbook_above(max_cell_formats, "cell formats");
@@ -141,9 +129,7 @@ struct WorkbookStyles final : PartHandler {
     return {};
   }
   Status end(std::string_view name) override {
-    if (name != "cellXfs") return {};
-    is_in_cell_formats = false;
-    is_done = true;
+    is_done |= name == "cellXfs";
     return {};
   }
 
@@ -214,9 +200,8 @@ std::optional<std::string_view> Workbook::shared_string(std::size_t index) const
 
 std::string_view Workbook::format_of(std::size_t style) const {
   const std::size_t id = style < format_ids.size() ? format_ids[style] : 0;
-  if (const auto own = formats.find(id); own != formats.end()) return own->second;
-  const std::string_view built_in = look_up_word<built_in_formats>(std::to_string(id));
-  return built_in.empty() ? unknown_format : built_in;
+  const auto own = formats.find(id);
+  return own != formats.end() ? std::string_view{own->second} : built_in_format(id);
 }
 
 }  // namespace hippocrypt::notes

@@ -12,7 +12,6 @@
 #include "task/notes/reading/archive.hpp"
 #include "task/notes/reading/option_help.hpp"
 #include "task/notes/reading/readers.hpp"
-#include "task/notes/reading/tables/cell_text.hpp"
 #include "task/notes/reading/tables/sheet_rows.hpp"
 #include "task/notes/reading/tables/table_header.hpp"
 
@@ -28,7 +27,7 @@ constexpr Finding sheet_error_cells{
     true};
 constexpr Finding sheet_merged_rows{"merged_rows", "rows whose patient stands in a merged cell"};
 constexpr Finding sheet_shown_numbers{.key = "shown_numbers",
-                                      .words = "numbers and dates read as Excel shows them",
+                                      .words = "numbers read in their cell's format",
                                       .differs_in_earlier_run = true};
 constexpr Finding sheet_unshown_numbers{
     "unshown_numbers", "numbers read without their format (store them as text to keep it)", true};
@@ -159,6 +158,8 @@ class MergedCellFiller {
 void count_sheet_flaws(const SheetRow& row, const FieldChoice& choice, NoteFileReport& report) {
   if (row.is_hidden) report.count(sheet_hidden_rows);
   for (const auto& [column, flaw] : row.flaws) {
+    if (flaw == CellFlaw::shown) report.count(sheet_shown_numbers);
+    if (flaw == CellFlaw::unshown) report.count(sheet_unshown_numbers);
     if (!choice.uses(column)) continue;
     if (flaw == CellFlaw::no_value) report.count(sheet_error_cells);
     if (flaw == CellFlaw::cut) report.count(sheet_cut_cells);
@@ -166,37 +167,25 @@ void count_sheet_flaws(const SheetRow& row, const FieldChoice& choice, NoteFileR
   }
 }
 
-/// Returns for each column whether it holds inputs, answers or labels. Other columns are compared
-/// as IDs or dates, which must not depend on how a number is displayed.
-std::vector<bool> shown_columns(std::span<const std::string> names, const FieldChoice& choice,
-                                const NoteSource& source) {
-  std::vector<bool> are_shown;
-  for (const std::string& name : names) {
-    const FieldRole role = source.catalogue.finder().role_of(name);
-    const bool is_id = role > FieldRole::other && role < FieldRole::label;
-    const bool is_label = (source.label_rows != nullptr || source.side_fields.wants(name)) &&
-                          rank_plain_id_name(name) == 0 && !source.clinical->joins_on(name);
-    are_shown.push_back(!is_id && (choice.uses(are_shown.size()) || is_label) &&
-                        !source.options().is_of_earlier_run);
+/// Returns the columns of inputs, answers and labels. Others are compared as IDs or dates, which
+/// must not depend on how a number is displayed.
+std::vector<std::size_t> shown_columns(std::span<const std::string> names,
+                                       const FieldChoice& choice, const NoteSource& source) {
+  std::vector<std::size_t> columns;
+  for (std::size_t i = 0; i < names.size() && !source.options().is_of_earlier_run; ++i) {
+    const FieldRole role = source.catalogue.finder().role_of(names[i]);
+    if (role > FieldRole::other && role < FieldRole::label) continue;
+    const bool is_label = (source.label_rows != nullptr || source.side_fields.wants(names[i])) &&
+                          rank_plain_id_name(names[i]) == 0 && !source.clinical->joins_on(names[i]);
+    if (choice.uses(i) || is_label) columns.push_back(i);
   }
-  return are_shown;
-}
-
-void show_numbers(SheetRow& row, const std::vector<bool>& are_shown, double first_day,
-                  NoteFileReport& report) {
-  for (const auto& [column, plain, format] : row.numbers) {
-    if (column >= are_shown.size() || !are_shown[column]) continue;
-    auto text = shown_number(plain, format, first_day);
-    if (text != row.cells[column]) report.count(text ? sheet_shown_numbers : sheet_unshown_numbers);
-    if (text) row.cells[column] = std::move(*text);
-  }
+  return columns;
 }
 
 Status take_sheet_rows(const Workbook& book, const SheetTable& table, const FieldChoice& choice,
                        TableRecords& records, NoteSource& source) {
   const Sheet& sheet = book.sheets[table.index];
   MergedCellFiller filler{book, sheet, choice};
-  const std::vector<bool> are_shown = shown_columns(table.header.columns, choice, source);
   Status filled;  // Its error names the file already.
   const auto take = [&](SheetRow& row) -> Result<bool> {
     ++source.report.lines;
@@ -206,7 +195,6 @@ Status take_sheet_rows(const Workbook& book, const SheetTable& table, const Fiel
     HIPPOCRYPT_TRY(const bool is_header, records.skips_header(row.cells));
     if (is_header) return true;
     count_sheet_flaws(row, choice, source.report);
-    show_numbers(row, are_shown, book.first_day, source.report);
     const auto patient = choice[FieldRole::patient];
     const bool lacks_patient = patient && row.cells[*patient].empty();
     filled = filler.fill(row);
@@ -215,16 +203,15 @@ Status take_sheet_rows(const Workbook& book, const SheetTable& table, const Fiel
     HIPPOCRYPT_TRY_VOID(records.add(row.cells, row.number, choice));
     return true;
   };
-  HIPPOCRYPT_TRY_VOID(read_sheet_rows(book, sheet, take));
+  HIPPOCRYPT_TRY_VOID(
+      read_sheet_rows(book, sheet, take, shown_columns(table.header.columns, choice, source)));
   return filled ? source.at(0, records.flush()) : filled;
 }
 
 void remark_on_sheet(const Workbook& book, std::size_t index, NoteFileReport& report) {
-  const auto add = [](std::vector<std::string>& remarks, std::string remark) {
+  const auto add = [](std::vector<std::string>& remarks, const std::string& remark) {
     constexpr std::size_t most = 20;  // A folder may hold many workbooks.
-    if (remarks.size() < most && std::ranges::count(remarks, remark) == 0) {
-      remarks.push_back(std::move(remark));
-    }
+    if (remarks.size() < most && !std::ranges::contains(remarks, remark)) remarks.push_back(remark);
   };
   if (book.sheets.size() > 1) {
     add(report.remarks, fmt::format("only sheet {} of {} was read", index + 1, book.sheets.size()));
