@@ -117,7 +117,7 @@ Result<std::vector<notes::InputFile>> open_term_files(const TermPaths& files) {
     HIPPOCRYPT_TRY(const TermPaths names, tables_in_archive(input.file));
     for (const auto& name : names) {
       tables.emplace_back(path / shown(name.filename().string()), std::nullopt,
-                          [archive = input.file, entry = name.string()](const auto&) {
+                          [archive = input.file, entry = name.string()] {
                             return notes::open_entry(archive, entry);
                           });
     }

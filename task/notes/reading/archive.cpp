@@ -83,32 +83,18 @@ std::string stored_zip_name(const InputFile& file, std::uint64_t end) {
 }
 
 /// libarchive converts names to the thread's locale, and loses those that do not fit into it.
-class Utf8LocaleScope {
- public:
-  Utf8LocaleScope() : before_{uselocale(utf8())} {}
-  Utf8LocaleScope(const Utf8LocaleScope&) = delete;
-  Utf8LocaleScope& operator=(const Utf8LocaleScope&) = delete;
-  ~Utf8LocaleScope() { uselocale(before_); }
-
- private:
-  static locale_t utf8() {
-    static auto* const locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-    return locale;
-  }
-  locale_t before_;
-};
+/// The result restores the locale when it is destroyed.
+auto use_utf8_locale() {
+  static auto* const utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  return std::unique_ptr<std::remove_pointer_t<locale_t>, locale_t (*)(locale_t)>{uselocale(utf8),
+                                                                                  uselocale};
+}
 
 ArchiveEntry::Type archive_entry_type(archive_entry* entry) {
   using Type = ArchiveEntry::Type;
   if (archive_entry_hardlink(entry) != nullptr) return Type::hard_link;
-  switch (archive_entry_filetype(entry)) {
-    case AE_IFREG:
-      return Type::file;
-    case AE_IFLNK:
-      return Type::symbolic_link;
-    default:
-      return Type::other;
-  }
+  if (archive_entry_filetype(entry) == AE_IFLNK) return Type::symbolic_link;
+  return archive_entry_filetype(entry) == AE_IFREG ? Type::file : Type::other;
 }
 
 class LibarchiveReader final : public ArchiveReader {
@@ -123,7 +109,7 @@ class LibarchiveReader final : public ArchiveReader {
     // libarchive does not recognise a zip without entries.
     has_ended_ = first_piece.starts_with("PK\x05\x06");
     if (has_ended_) return {};
-    const Utf8LocaleScope locale;
+    const auto locale = use_utf8_locale();
     // Only the directory at a zip's end tells whether the archive is complete.
     if (is_zip_) {
       archive_read_support_format_zip_seekable(input_.handle());
@@ -135,7 +121,7 @@ class LibarchiveReader final : public ArchiveReader {
 
   Result<bool> next() override {
     if (has_ended_) return false;
-    const Utf8LocaleScope locale;
+    const auto locale = use_utf8_locale();
     archive_entry* header = nullptr;
     const int status = archive_read_next_header(input_.handle(), &header);
     if (status == ARCHIVE_EOF) {

@@ -21,71 +21,49 @@ Error input_forbidden(const std::filesystem::path& name) {
   return Error{Errc::io, name.string() + ": cannot be opened; may you read it?"};
 }
 
-/// All streams of a file share its descriptor, so they read the same file even if it is replaced.
-class DiskStream final : public ByteStream {
+/// Reads a file on disk or in memory, whose bytes can be fetched at any offset.
+class SeekableStream final : public ByteStream {
  public:
-  DiskStream(std::shared_ptr<const Descriptor> file, std::filesystem::path name)
-      : file_{std::move(file)}, name_{std::move(name)} {}
+  using ReadAt = std::function<Result<std::size_t>(std::uint64_t offset, std::span<char> buffer)>;
+  explicit SeekableStream(ReadAt read_at) : read_at_{std::move(read_at)} {}
 
   Result<std::size_t> read(std::span<char> buffer) override {
-    const ssize_t count =
-        TEMP_FAILURE_RETRY(::pread(file_->get(), buffer.data(), buffer.size(), at_));
-    if (count < 0) return input_unreadable(name_);
-    at_ += count;
-    return static_cast<std::size_t>(count);
-  }
-
-  bool seek(std::uint64_t offset) override {
-    at_ = static_cast<off_t>(offset);
-    return at_ >= 0;
-  }
-
- private:
-  std::shared_ptr<const Descriptor> file_;
-  std::filesystem::path name_;
-  off_t at_ = 0;
-};
-
-class MemoryStream final : public ByteStream {
- public:
-  explicit MemoryStream(std::shared_ptr<const std::string> bytes) : bytes_{std::move(bytes)} {}
-
-  Result<std::size_t> read(std::span<char> buffer) override {
-    const std::size_t count = bytes_->copy(buffer.data(), buffer.size(), at_);
+    HIPPOCRYPT_TRY(const std::size_t count, read_at_(at_, buffer));
     at_ += count;
     return count;
   }
 
   bool seek(std::uint64_t offset) override {
-    at_ = std::min<std::size_t>(offset, bytes_->size());
+    at_ = offset;
     return true;
   }
 
  private:
-  std::shared_ptr<const std::string> bytes_;
-  std::size_t at_ = 0;
+  ReadAt read_at_;
+  std::uint64_t at_ = 0;
 };
+
+InputFile::Opener opener_of(SeekableStream::ReadAt read_at) {
+  return [read_at = std::move(read_at)]() -> std::unique_ptr<ByteStream> {
+    return std::make_unique<SeekableStream>(read_at);
+  };
+}
 
 }  // namespace
 
 Result<bool> ByteStream::read_piece(std::string& bytes) {
-  // Most files of a folder are small, and should not pay for clearing a whole piece.
-  constexpr std::size_t first_step = 4096;
   const std::size_t before = bytes.size();
-  std::size_t filled = 0;
-  while (filled < piece_bytes) {
-    const std::size_t room = filled < first_step ? first_step : piece_bytes;
-    bytes.resize(before + room);
-    const Result<std::size_t> count = read(std::span{bytes}.subspan(before + filled));
-    if (!count) {
-      bytes.resize(before);
-      return count.error();
+  Result<std::size_t> count = piece_bytes;
+  bytes.resize_and_overwrite(before + piece_bytes, [&](char* data, std::size_t /*size*/) {
+    std::size_t end = before;
+    while (end < before + piece_bytes && count && *count > 0) {
+      count = read({data + end, data + before + piece_bytes});
+      if (count) end += *count;
     }
-    if (*count == 0) break;
-    filled += *count;
-  }
-  bytes.resize(before + filled);
-  return filled > 0;
+    return end;
+  });
+  if (!count) return count.error();
+  return bytes.size() > before;
 }
 
 Result<InputFile> InputFile::from_path(const std::filesystem::path& path,
@@ -103,12 +81,16 @@ Result<InputFile> InputFile::from_path(const std::filesystem::path& path,
   }
   const std::uint64_t size = std::filesystem::file_size(path, failure);
   if (failure) return Error{Errc::io, called.string() + ": cannot open: " + failure.message()};
+  // All streams share the descriptor, so they read the same file even if it is replaced.
   const auto file = std::make_shared<const Descriptor>(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  const auto open = [file](const std::filesystem::path& as) -> Result<std::unique_ptr<ByteStream>> {
-    if (file->get() < 0) return input_forbidden(as);
-    return std::unique_ptr<ByteStream>{std::make_unique<DiskStream>(file, as)};
+  const auto read_at = [file, called](std::uint64_t at, std::span<char> to) -> Result<std::size_t> {
+    if (file->get() < 0) return input_forbidden(called);
+    const ssize_t count =
+        TEMP_FAILURE_RETRY(::pread(file->get(), to.data(), to.size(), static_cast<off_t>(at)));
+    if (count < 0) return input_unreadable(called);
+    return static_cast<std::size_t>(count);
   };
-  return InputFile{called, size, open};
+  return InputFile{called, size, opener_of(read_at)};
 }
 
 Result<InputFile> InputFile::from_pipe(std::istream& pipe, const std::filesystem::path& name) {
@@ -127,13 +109,11 @@ InputFile InputFile::from_bytes(std::filesystem::path name, std::string bytes) {
 }
 
 InputFile InputFile::from_shared_bytes(std::filesystem::path name,
-                                       std::shared_ptr<const std::string> bytes) {
-  const std::uint64_t size = bytes->size();
-  return {std::move(name), size,
-          [held = std::move(bytes)](
-              const std::filesystem::path&) -> Result<std::unique_ptr<ByteStream>> {
-            return std::unique_ptr<ByteStream>{std::make_unique<MemoryStream>(held)};
-          }};
+                                       const std::shared_ptr<const std::string>& bytes) {
+  const auto read_at = [bytes](std::uint64_t at, std::span<char> to) {
+    return bytes->copy(to.data(), to.size(), std::min<std::uint64_t>(at, bytes->size()));
+  };
+  return {std::move(name), bytes->size(), opener_of(read_at)};
 }
 
 Result<std::string> InputFile::read_start(std::size_t least_bytes) const {
@@ -143,16 +123,6 @@ Result<std::string> InputFile::read_start(std::size_t least_bytes) const {
     HIPPOCRYPT_TRY(is_more, in->read_piece(bytes));
   }
   return bytes;
-}
-
-Result<std::string> InputFile::read_all(std::size_t limit_bytes) const {
-  if (size_.value_or(0) <= limit_bytes) {
-    HIPPOCRYPT_TRY(std::string bytes, read_start(limit_bytes + 1));
-    if (bytes.size() <= limit_bytes) return bytes;
-  }
-  return Error{Errc::limit_exceeded,
-               fmt::format("{}: more than the limit of {} bytes; unpack or split the file",
-                           name_.string(), limit_bytes)};
 }
 
 }  // namespace hippocrypt::notes

@@ -39,9 +39,8 @@ class ByteStream {
 /// Copies are cheap, and a stream may outlive its file.
 class InputFile {
  public:
-  using Opener = std::function<Result<std::unique_ptr<ByteStream>>(const std::filesystem::path&)>;
+  using Opener = std::function<Result<std::unique_ptr<ByteStream>>()>;
 
-  /// `opener` receives the name for its messages.
   InputFile(std::filesystem::path name, std::optional<std::uint64_t> size, Opener opener)
       : name_{std::move(name)}, size_{size}, opener_{std::move(opener)} {}
 
@@ -53,20 +52,17 @@ class InputFile {
   static Result<InputFile> from_pipe(std::istream& pipe, const std::filesystem::path& name);
   static InputFile from_bytes(std::filesystem::path name, std::string bytes);
   static InputFile from_shared_bytes(std::filesystem::path name,
-                                     std::shared_ptr<const std::string> bytes);
+                                     const std::shared_ptr<const std::string>& bytes);
 
   /// Returns what messages call the file.
   const std::filesystem::path& name() const { return name_; }
-  InputFile named(std::filesystem::path name) const { return {std::move(name), size_, opener_}; }
   /// Returns nothing for bytes that are unpacked while they are read.
   std::optional<std::uint64_t> size() const { return size_; }
 
   /// Errors: those of ByteStream::read.
-  Result<std::unique_ptr<ByteStream>> open() const { return opener_(name_); }
+  Result<std::unique_ptr<ByteStream>> open() const { return opener_(); }
   /// Returns whole pieces from the start: at least `least_bytes`, or all. Errors: the same.
   Result<std::string> read_start(std::size_t least_bytes = piece_bytes) const;
-  /// Errors: the same; limit_exceeded (more than `limit_bytes`).
-  Result<std::string> read_all(std::size_t limit_bytes) const;
 
  private:
   std::filesystem::path name_;

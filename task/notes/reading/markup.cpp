@@ -15,8 +15,7 @@ namespace {
 enum class MarkupForm : std::uint8_t { none, rtf, escaped_rtf, tags, entities };
 
 bool may_hold_markup(std::string_view text) {
-  return text.find('<') != std::string_view::npos || text.find('&') != std::string_view::npos ||
-         text.find('\\') != std::string_view::npos;
+  return text.contains('<') || text.contains('&') || text.contains('\\');
 }
 
 bool is_json_text(std::string_view text) {

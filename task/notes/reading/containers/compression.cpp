@@ -43,24 +43,24 @@ class CodecStream : public ByteStream {
         consumed_ += piece_.size();
       }
       const bool is_end = rest_.empty();
-      if (is_end && is_complete()) return std::size_t{0};
+      if (is_end && may_end_) return std::size_t{0};
       HIPPOCRYPT_TRY(const std::size_t count, decode(rest_, buffer));
       produced_ += count;
       HIPPOCRYPT_TRY_VOID(
           check_unpacked(name(), input_.packed_bytes.value_or(consumed_), produced_));
       if (count > 0) return count;
-      if (is_end && !is_complete()) return damaged();
+      if (is_end && !may_end_) return damaged();
     }
   }
 
  protected:
   /// Takes bytes off `in`, which is empty only at the end, and returns how many it wrote.
   virtual Result<std::size_t> decode(std::string_view& in, std::span<char> out) = 0;
-  /// Returns whether the data may end here.
-  virtual bool is_complete() const = 0;
 
   const std::filesystem::path& name() const { return input_.name; }
   Error damaged() const { return damaged_container(name(), what_); }
+
+  bool may_end_ = false;  // All members so far are complete.
 
  private:
   CompressedInput input_;
@@ -81,7 +81,7 @@ class GzipStream final : public CodecStream {
 
  private:
   Result<std::size_t> decode(std::string_view& in, std::span<char> out) override {
-    if (is_between_members_) {
+    if (may_end_) {
       in.remove_prefix(std::min(in.find_first_not_of('\0'), in.size()));  // tar pads with zeros
       if (in.empty()) return std::size_t{0};
       inflateReset(&state_);
@@ -92,14 +92,12 @@ class GzipStream final : public CodecStream {
     state_.avail_out = static_cast<uInt>(out.size());
     const int status = inflate(&state_, Z_NO_FLUSH);
     if (status != Z_OK && status != Z_STREAM_END) return damaged();
-    is_between_members_ = status == Z_STREAM_END;
+    may_end_ = status == Z_STREAM_END;
     in.remove_prefix(in.size() - state_.avail_in);
     return out.size() - state_.avail_out;
   }
-  bool is_complete() const override { return is_between_members_; }
 
   z_stream state_{};
-  bool is_between_members_ = false;
 };
 
 class XzStream final : public CodecStream {
@@ -124,29 +122,18 @@ class XzStream final : public CodecStream {
                                name().string(), max_xz_memory_bytes >> 20)};
     }
     if (status != LZMA_OK && status != LZMA_STREAM_END) return damaged();
-    has_ended_ = status == LZMA_STREAM_END;
+    may_end_ = status == LZMA_STREAM_END;
     in.remove_prefix(in.size() - state_.avail_in);
     return out.size() - state_.avail_out;
   }
-  bool is_complete() const override { return has_ended_; }
 
   lzma_stream state_{};
-  bool has_ended_ = false;
 };
 
 Error lacks_compression(Compression compression) {
   return Error{Errc::unsupported,
                fmt::format("this system's libarchive was built without {}; unpack the file first",
                            to_string(compression))};
-}
-
-/// libarchive answers with a warning where it would start a program instead.
-bool is_built_into_libarchive(Compression compression) {
-  const std::unique_ptr<archive, decltype(&archive_read_free)> probe{archive_read_new(),
-                                                                     archive_read_free};
-  return (compression == Compression::zstd
-              ? archive_read_support_filter_zstd(probe.get())
-              : archive_read_support_filter_bzip2(probe.get())) == ARCHIVE_OK;
 }
 
 class LibarchiveFilterStream final : public ByteStream {
@@ -158,12 +145,14 @@ class LibarchiveFilterStream final : public ByteStream {
                compression == Compression::zstd ? "zstd data" : "bzip2 data"} {}
 
   Status open() {
-    if (!is_built_into_libarchive(compression_)) {
+    // Without the library, libarchive would start a program instead.
+    const bool is_zstd = compression_ == Compression::zstd;
+    if ((is_zstd ? archive_libzstd_version() : archive_bzlib_version()) == nullptr) {
       return Error{Errc::unsupported,
                    input_.name().string() + ": " + lacks_compression(compression_).detail};
     }
     // An appended filter is the only one, whereas a supported one is stacked as often as it fits.
-    const int code = compression_ == Compression::zstd ? ARCHIVE_FILTER_ZSTD : ARCHIVE_FILTER_BZIP2;
+    const int code = is_zstd ? ARCHIVE_FILTER_ZSTD : ARCHIVE_FILTER_BZIP2;
     if (archive_read_append_filter(input_.handle(), code) != ARCHIVE_OK) return input_.failure();
     archive_read_support_format_raw(input_.handle());
     HIPPOCRYPT_TRY_VOID(input_.open());
@@ -194,17 +183,6 @@ class LibarchiveFilterStream final : public ByteStream {
   std::uint64_t produced_ = 0;
   bool has_ended_ = false;
 };
-
-Result<std::unique_ptr<ByteStream>> open_compressed(CompressedInput input,
-                                                    Compression compression) {
-  using Stream = std::unique_ptr<ByteStream>;
-  if (compression == Compression::gzip)
-    return Stream{std::make_unique<GzipStream>(std::move(input))};
-  if (compression == Compression::xz) return Stream{std::make_unique<XzStream>(std::move(input))};
-  auto stream = std::make_unique<LibarchiveFilterStream>(std::move(input), compression);
-  HIPPOCRYPT_TRY_VOID(stream->open());
-  return Stream{std::move(stream)};
-}
 
 la_ssize_t append_compressed(archive* /*writer*/, void* out, const void* bytes, std::size_t size) {
   static_cast<std::string*>(out)->append(static_cast<const char*>(bytes), size);
@@ -255,12 +233,18 @@ Status check_zstd_window(const std::filesystem::path& name, std::string_view fir
 InputFile decompressed(const InputFile& file, Compression compression,
                        std::optional<std::uint64_t> packed_bytes) {
   HIPPOCRYPT_CHECK(compression != Compression::none);
-  return {file.name(), std::nullopt,
-          [file, compression,
-           packed_bytes](const std::filesystem::path& name) -> Result<std::unique_ptr<ByteStream>> {
-            HIPPOCRYPT_TRY(auto in, file.named(name).open());
-            return open_compressed({std::move(in), name, packed_bytes}, compression);
-          }};
+  using Stream = std::unique_ptr<ByteStream>;
+  const auto open = [=]() -> Result<Stream> {
+    HIPPOCRYPT_TRY(Stream in, file.open());
+    CompressedInput input{std::move(in), file.name(), packed_bytes};
+    if (compression == Compression::gzip)
+      return Stream{std::make_unique<GzipStream>(std::move(input))};
+    if (compression == Compression::xz) return Stream{std::make_unique<XzStream>(std::move(input))};
+    auto stream = std::make_unique<LibarchiveFilterStream>(std::move(input), compression);
+    HIPPOCRYPT_TRY_VOID(stream->open());
+    return Stream{std::move(stream)};
+  };
+  return {file.name(), std::nullopt, open};
 }
 
 Result<std::string> compress_with_zstd(std::string start, const PieceSource& rest) {

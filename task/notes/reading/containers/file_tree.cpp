@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <utility>
 
-#include "base/text.hpp"
 #include "task/notes/limits.hpp"
 #include "task/notes/reading/archive.hpp"
 #include "task/notes/reading/containers/compression.hpp"
@@ -45,23 +43,14 @@ Status sort_tree_files(std::vector<TreeFile>& files, const std::filesystem::path
                      ": holds two different files with one path; unpack it, keep the right "
                      "one, and name the folder"};
   }
-  const auto have_one_path = [](const TreeFile& a, const TreeFile& b) { return a.path == b.path; };
-  files.erase(std::unique(files.begin(), files.end(), have_one_path), files.end());
+  files.erase(std::ranges::unique(files, {}, &TreeFile::path).begin(), files.end());
   return {};
 }
 
 /// Returns the path that an entry has once it is unpacked, which never leaves the archive.
-std::string plain_entry_path(std::string_view name) {
-  std::string path;
-  while (!name.empty()) {
-    const std::string_view part = cut_at(name, '/');
-    if (part == "..") {
-      const std::size_t last = path.rfind('/');
-      path.resize(last == std::string::npos ? 0 : last);
-    } else if (!part.empty() && part != ".") {
-      path.append(path.empty() ? "" : "/").append(part);
-    }
-  }
+std::string plain_entry_path(const std::string& name) {
+  std::string path = std::filesystem::path{'/' + name}.lexically_normal().relative_path();
+  if (path.ends_with('/')) path.pop_back();
   return path;
 }
 
@@ -220,7 +209,7 @@ Result<std::vector<TreeFile>> FileTree::read_archive(const InputFile& archive, s
     }
   }
   broken_links_ += links.size() - linked.size();
-  std::ranges::move(linked, std::back_inserter(files));
+  files.append_range(linked);
   if (!links.empty()) HIPPOCRYPT_TRY_VOID(sort_tree_files(files, archive.name()));
   return files;
 }
@@ -240,7 +229,7 @@ Status FileTree::unpack(const std::vector<InnerArchive>& archives) {
     HIPPOCRYPT_TRY(std::vector<TreeFile> files,
                    read_archive(inner.file, static_cast<std::uint8_t>(archive.depth + 1)));
     move_below_archive(files, archive.path);
-    std::ranges::move(files, std::back_inserter(files_));
+    files_.append_range(files);
   }
   std::erase_if(files_, [](const TreeFile& file) { return file.path.empty(); });
   return sort_tree_files(files_, root_);

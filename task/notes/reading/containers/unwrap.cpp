@@ -22,7 +22,12 @@ void add_inner_container(std::string& containers, std::string_view inner) {
 /// Reads the names alone, which also refuses a bomb by its declared sizes.
 Status inspect_zip(Unwrapped& zip) {
   if (!zip.file.size()) {
-    HIPPOCRYPT_TRY(std::string bytes, zip.file.read_all(max_buffered_bytes));
+    HIPPOCRYPT_TRY(std::string bytes, zip.file.read_start(max_buffered_bytes + 1));
+    if (bytes.size() > max_buffered_bytes) {
+      return Error{Errc::limit_exceeded,
+                   fmt::format("{}: more than the limit of {} bytes; unpack or split the file",
+                               zip.file.name().string(), max_buffered_bytes)};
+    }
     zip.file = InputFile::from_bytes(zip.file.name(), std::move(bytes));
   }
   zip.content = Unwrapped::Content::archive;

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "task/notes/reading/encoding.hpp"
 #include "task/notes/reading/markup/plain_text.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -62,10 +63,8 @@ std::optional<std::string> numbered_entity(std::string_view digits) {
 
 /// Returns whether a name is unlikely to follow an ampersand in a plain note.
 bool is_unmistakable_entity(std::string_view name) {
-  constexpr std::string_view short_ones[] = {"lt",  "gt",  "le",  "ge", "mu",
-                                             "amp", "deg", "shy", "reg"};
   return name.size() > 3 || name.starts_with('#') ||
-         std::find(std::begin(short_ones), std::end(short_ones), name) != std::end(short_ones);
+         has_word("lt gt le ge mu amp deg shy reg", name);
 }
 
 /// Decodes the reference at the beginning of `rest`, and takes it off if it is one.

@@ -1,10 +1,12 @@
 #include "task/notes/reading/markup/symbol_fonts.hpp"
 
+#include <utf8proc.h>
+
 #include <algorithm>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
-#include "task/notes/reading/markup/plain_text.hpp"
+#include "base/trim.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -34,8 +36,7 @@ char32_t wingdings_character(char32_t byte) {
 }  // namespace
 
 SymbolFont symbol_font_named(std::string_view name) {
-  while (!name.empty() && is_space(name.back())) name.remove_suffix(1);
-  const std::string plain = lower(after_spaces(name));
+  const std::string plain = lower(without_outer_spaces(name));
   if (plain == "symbol" || plain == "symbolmt" || plain == "symbol mt") return SymbolFont::symbol;
   return plain == "wingdings" ? SymbolFont::wingdings : SymbolFont::none;
 }
@@ -54,12 +55,12 @@ std::string in_symbol_font(SymbolFont font, std::string_view text) {
     return std::string{text};
   std::string shown;
   while (!text.empty()) {
-    const std::size_t size = std::max<std::size_t>(utf8_sequence_size(text), 1);
-    char32_t code = static_cast<std::uint8_t>(text.front()) & (size == 1 ? 0xFFU : 0x7FU >> size);
-    for (const char c : text.substr(1, size - 1))
-      code = code << 6 | (static_cast<std::uint8_t>(c) & 0x3FU);
-    shown += utf8_of(symbol_character(font, code));
-    text.remove_prefix(size);
+    utf8proc_int32_t code = 0;  // becomes -1, and so U+FFFD, at a byte that is not UTF-8
+    const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
+    const auto size =
+        std::max<utf8proc_ssize_t>(utf8proc_iterate(bytes, std::ssize(text), &code), 1);
+    shown += utf8_of(symbol_character(font, static_cast<char32_t>(code)));
+    text.remove_prefix(static_cast<std::size_t>(size));
   }
   return shown;
 }
