@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include "base/shuffle.hpp"
@@ -47,15 +49,11 @@ class Deck {
     for (std::size_t i = 0; i < patients.size(); ++i) {
       if (patients[i].is_heldout != heldout) continue;
       const auto label = std::lower_bound(labels.begin(), labels.end(), patients[i].label);
-      if (piles_.size() <= patients[i].file) piles_.resize(patients[i].file + 1);
-      auto& file = piles_[patients[i].file];
-      file.resize(labels.size());
-      file[static_cast<std::size_t>(label - labels.begin())].push_back(i);
+      if (piles_.size() <= patients[i].file)
+        piles_.resize(patients[i].file + 1, Piles(labels.size()));
+      piles_[patients[i].file][static_cast<std::size_t>(label - labels.begin())].push_back(i);
     }
-    for (auto& file : piles_) {
-      file.resize(labels.size());
-      for (auto& pile : file) shuffle_with_seed(pile, random);
-    }
+    for (auto& pile : piles_ | std::views::join) shuffle_with_seed(pile, random);
   }
 
   /// Patients of `label` that are left in `files`.
@@ -70,23 +68,21 @@ class Deck {
   std::size_t take(const std::vector<std::size_t>& files, std::size_t label,
                    SeededSequence& random) {
     std::uint64_t which = random.below(left(files, label));
-    for (const std::size_t file : files) {
-      if (file >= piles_.size()) continue;
-      auto& pile = piles_[file][label];
-      if (which >= pile.size()) {
-        which -= pile.size();
-        continue;
+    for (std::size_t i = 0;; ++i) {
+      if (files.at(i) >= piles_.size()) continue;
+      auto& pile = piles_[files[i]][label];
+      if (which < pile.size()) {
+        const std::size_t patient = pile.back();
+        pile.pop_back();
+        return patient;
       }
-      const std::size_t patient = pile.back();
-      pile.pop_back();
-      return patient;
+      which -= pile.size();
     }
-    HIPPOCRYPT_CHECK(false, "a patient was there and is not");
-    return 0;
   }
 
  private:
-  std::vector<std::vector<std::vector<std::size_t>>> piles_;  // [file][label]
+  using Piles = std::vector<std::vector<std::size_t>>;  // by label
+  std::vector<Piles> piles_;                            // by file
 };
 
 std::vector<double> label_shares(const HandRequest& request, const Deck& full, std::size_t labels,
@@ -112,43 +108,37 @@ Result<std::size_t> deal_one(const HandRequest& request, const std::vector<doubl
     any[label] = static_cast<double>(deck.left(request.files, label));
     if (any[label] > 0) wanted[label] = shares[label];
   }
-  const auto empty = [](const std::vector<double>& weights) {
-    return std::all_of(weights.begin(), weights.end(), [](double weight) { return weight <= 0; });
-  };
-  if (empty(any)) return Error{Errc::out_of_range, request.name};
+  const auto empty = [](const auto& weights) { return std::ranges::max(weights) <= 0; };
+  if (any.empty() || empty(any)) return Error{Errc::out_of_range, request.name};
   return deck.take(request.files, draw(empty(wanted) ? any : wanted, random), random);
 }
 
-struct Dealer {
-  const std::vector<HandRequest>& requests;
-  const std::vector<std::vector<double>>& shares;
-  SeededSequence& random;
-  std::vector<Hand>& hands;
-
-  /// Deals the patients of one split to everybody, one by one in turn. Errors: out_of_range.
-  Status deal(Deck& deck, std::size_t HandRequest::*wanted, std::vector<std::size_t> Hand::*got,
-              const char* what) const {
-    for (bool dealt = true; dealt;) {
-      dealt = false;
-      for (std::size_t i = 0; i < requests.size(); ++i) {
-        auto& hand = hands[i].*got;
-        if (hand.size() >= requests[i].*wanted) continue;
-        const auto patient = deal_one(requests[i], shares[i], deck, random);
-        if (!patient) {
-          return Error{
-              Errc::out_of_range,
-              fmt::format("{} needs {} patients {}, but after {} nobody is left in its note files; "
-                          "they have too few patients for all hospitals that share them",
-                          requests[i].name, requests[i].*wanted, what, hand.size())};
-        }
-        hand.push_back(*patient);
-        dealt = true;
+/// Deals the patients of one split to everybody, one by one in turn. Errors: out_of_range.
+Status deal_split(const std::vector<HandRequest>& requests,
+                  const std::vector<std::vector<double>>& shares, bool is_heldout, Deck& deck,
+                  SeededSequence& random, std::vector<Hand>& hands) {
+  const auto split = is_heldout ? &Hand::heldout : &Hand::train;
+  for (bool dealt = true; std::exchange(dealt, false);) {
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+      auto& hand = hands[i].*split;
+      const std::size_t wanted = is_heldout ? requests[i].heldout : requests[i].train;
+      if (hand.size() >= wanted) continue;
+      const auto patient = deal_one(requests[i], shares[i], deck, random);
+      if (!patient) {
+        return Error{
+            Errc::out_of_range,
+            fmt::format("{} needs {} patients {}, but after {} nobody is left in its note files; "
+                        "they have too few patients for all hospitals that share them",
+                        requests[i].name, wanted, is_heldout ? "held out" : "to train on",
+                        hand.size())};
       }
+      hand.push_back(*patient);
+      dealt = true;
     }
-    for (Hand& hand : hands) std::sort((hand.*got).begin(), (hand.*got).end());
-    return {};
   }
-};
+  for (Hand& hand : hands) std::ranges::sort(hand.*split);
+  return {};
+}
 
 }  // namespace
 
@@ -172,23 +162,17 @@ std::vector<double> draw_dirichlet(const std::vector<double>& concentrations,
 Result<std::vector<Hand>> deal_patients(const std::vector<DealtPatient>& patients,
                                         const std::vector<HandRequest>& requests,
                                         std::uint64_t seed) {
-  std::vector<std::string> labels;
-  labels.reserve(patients.size());
-  for (const DealtPatient& patient : patients) labels.push_back(patient.label);
-  std::sort(labels.begin(), labels.end());
-  labels.erase(std::unique(labels.begin(), labels.end()), labels.end());
+  const std::set distinct{std::from_range, patients | std::views::transform(&DealtPatient::label)};
+  const std::vector labels{std::from_range, distinct};
   SeededSequence random{seed, "dealing of patients"};
   Deck train{patients, labels, false, random};
   Deck heldout{patients, labels, true, random};
-  std::vector<std::vector<double>> shares;
-  shares.reserve(requests.size());
-  for (const HandRequest& request : requests) {
-    shares.push_back(label_shares(request, train, labels.size(), seed));
-  }
+  std::vector<std::vector<double>> shares(requests.size());
+  for (std::size_t i = 0; i < requests.size(); ++i)
+    shares[i] = label_shares(requests[i], train, labels.size(), seed);
   std::vector<Hand> hands(requests.size());
-  const Dealer dealer{requests, shares, random, hands};
-  HIPPOCRYPT_TRY_VOID(dealer.deal(train, &HandRequest::train, &Hand::train, "to train on"));
-  HIPPOCRYPT_TRY_VOID(dealer.deal(heldout, &HandRequest::heldout, &Hand::heldout, "held out"));
+  HIPPOCRYPT_TRY_VOID(deal_split(requests, shares, false, train, random, hands));
+  HIPPOCRYPT_TRY_VOID(deal_split(requests, shares, true, heldout, random, hands));
   return hands;
 }
 

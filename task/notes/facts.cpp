@@ -55,10 +55,8 @@ std::string print_fact_lines(const std::vector<Mention>& facts) {
     if (!value.empty()) single_lines.push_back({fact.kind, std::move(value)});
   }
   std::string text = "\n";
-  for (const auto& [kind, values] : values_by_kind(single_lines)) {
-    for (const std::string_view value : values)
-      text.append(kind).append(": ").append(value) += '\n';
-  }
+  for (const Mention& fact : distinct_facts(single_lines))
+    text += fact.kind + ": " + fact.value + '\n';
   return text;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "base/plain_name.hpp"
 #include "base/shuffle.hpp"
@@ -19,10 +20,7 @@ std::vector<Hand> patients_by_label(std::span<const DealtPatient> patients) {
     Hand& own = labels[patients[i].label];
     (patients[i].is_heldout ? own.heldout : own.train).push_back(i);
   }
-  std::vector<Hand> all;
-  all.reserve(labels.size());
-  for (auto& [label, own] : labels) all.push_back(std::move(own));
-  return all;
+  return {std::from_range, labels | std::views::values | std::views::as_rvalue};
 }
 
 std::size_t training_patients(const Hand& hand) { return hand.train.size(); }
@@ -71,8 +69,8 @@ Result<std::vector<Hand>> partition_by_labels(std::span<const DealtPatient> pati
   std::vector<Hand> hands(hospitals);
   for (const Hand& label : labels) {
     Hand& smallest = *std::ranges::min_element(hands, {}, training_patients);
-    smallest.train.insert(smallest.train.end(), label.train.begin(), label.train.end());
-    smallest.heldout.insert(smallest.heldout.end(), label.heldout.begin(), label.heldout.end());
+    smallest.train.append_range(label.train);
+    smallest.heldout.append_range(label.heldout);
   }
   return in_file_order(std::move(hands));
 }

@@ -7,6 +7,7 @@
 #include "base/characters.hpp"
 #include "base/text.hpp"
 #include "base/visible_ascii.hpp"
+#include "task/notes/fact_place.hpp"
 #include "task/notes/words.hpp"
 
 namespace hippocrypt::notes {
@@ -31,11 +32,7 @@ bool has_character(std::string_view text, bool (*begins_with_it)(std::string_vie
   return !text.empty();
 }
 
-struct Stop {
-  std::size_t begin = std::string_view::npos, end = std::string_view::npos;
-};
-
-Stop find_stop(std::string_view text, std::size_t from) {
+TextPlace find_stop(std::string_view text, std::size_t from) {
   constexpr std::string_view wide_stops[] = {"\u3002", "\uff01", "\uff1f"};
   for (std::size_t at = from; at < text.size(); ++at) {
     if (static_cast<unsigned char>(text[at]) >= 0xE0 && is_among(wide_stops, text.substr(at, 3)))
@@ -44,7 +41,7 @@ Stop find_stop(std::string_view text, std::size_t from) {
     const std::size_t end = std::min(text.find_first_not_of(")]\"'", at + 1), text.size());
     if (end == text.size() || leading_spaces(text.substr(end, 2)) > 0) return {at, end};
   }
-  return {};
+  return {text.npos, text.npos};
 }
 
 /// Takes the text on both sides of a full stop. Case decides only behind short words.
@@ -145,7 +142,7 @@ std::string_view leading_label(std::string_view text, StructureRules rules) {
 bool has_stop(std::string_view text) { return find_stop(text, 0).end != text.npos; }
 
 std::string_view first_sentence(std::string_view item) {
-  Stop stop = find_stop(item, 0);
+  TextPlace stop = find_stop(item, 0);
   for (; stop.end != item.npos && item[stop.begin] == '.'; stop = find_stop(item, stop.end)) {
     const std::string_view rest = item.substr(stop.end);
     if (ends_at_full_stop(item.substr(0, stop.begin), rest.substr(leading_spaces(rest)))) break;

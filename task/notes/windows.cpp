@@ -1,12 +1,12 @@
 #include "task/notes/windows.hpp"
 
 #include <algorithm>
-#include <array>
 #include <span>
 
 #include "base/characters.hpp"
 #include "base/replace_all.hpp"
 #include "base/trim.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -31,12 +31,10 @@ std::size_t line_breaks_in(std::string_view gap) {
 
 /// Returns whether a full stop behind `word` is part of it: an initial, a title, a list's number.
 bool is_abbreviated(std::string_view word, bool is_first_word) {
-  constexpr std::array known{"dr", "mr",  "mrs", "ms",  "prof", "st",
-                             "vs", "fig", "e.g", "i.e", "al"};
   if (word.size() > 4) return false;
   if (word.size() == 1 && is_upper(word.front())) return true;
   if (is_first_word && std::all_of(word.begin(), word.end(), is_digit)) return true;
-  return std::find(known.begin(), known.end(), lower(word)) != known.end();
+  return has_word("dr mr mrs ms prof st vs fig e.g i.e al", lower(word));
 }
 
 /// Returns whether a sentence ends with `word`, which the white space `gap` and `next` follow.
@@ -73,21 +71,16 @@ std::size_t dividing_point(std::string_view text) {
 /// Appends a sentence in pieces of at most `limit` tokens.
 Status add_pieces(std::string_view text, TextPlace sentence, std::size_t limit,
                   const TokenCounter& count, std::vector<WindowPiece>& pieces) {
-  std::vector<TextPlace> open{sentence};
-  while (!open.empty()) {
-    const TextPlace place = trimmed_place(text, open.back());
-    open.pop_back();
-    if (place.begin == place.end) continue;
-    HIPPOCRYPT_TRY(const std::size_t tokens, count(with_line_feeds(text_at(text, place))));
-    const std::size_t middle = tokens > limit ? dividing_point(text_at(text, place)) : 0;
-    if (middle == 0) {
-      pieces.push_back({place, tokens});
-      continue;
-    }
-    open.push_back({place.begin + middle, place.end});
-    open.push_back({place.begin, place.begin + middle});
+  const TextPlace place = trimmed_place(text, sentence);
+  if (place.begin == place.end) return {};
+  HIPPOCRYPT_TRY(const std::size_t tokens, count(with_line_feeds(text_at(text, place))));
+  const std::size_t middle = tokens > limit ? dividing_point(text_at(text, place)) : 0;
+  if (middle == 0) {
+    pieces.push_back({place, tokens});
+    return {};
   }
-  return {};
+  HIPPOCRYPT_TRY_VOID(add_pieces(text, {place.begin, place.begin + middle}, limit, count, pieces));
+  return add_pieces(text, {place.begin + middle, place.end}, limit, count, pieces);
 }
 
 std::size_t tokens_in(std::span<const WindowPiece> pieces) {

@@ -93,7 +93,6 @@ class AssertionNoteWriter {
     note_.text.front() = to_upper(note_.text.front());
     for (Mention& mention : known_.mentions) mention.value = text_at(note_.text, mention.span());
     known_.set_facts(known_.mentions);
-    known_.has_facts = true;
     note_.annotate(std::move(known_));
     return std::move(note_);
   }

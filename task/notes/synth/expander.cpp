@@ -1,7 +1,9 @@
 #include "task/notes/synth/expander.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <array>
+#include <cmath>
 
 #include "base/text.hpp"
 #include "hippocrypt/check.hpp"
@@ -12,39 +14,10 @@ namespace {
 constexpr int max_depth = 16;
 constexpr int redraws = 4;
 
-/// A decimal number as an integer and the number of its decimals.
-struct Decimal {
-  std::size_t digits = 0;
-  std::size_t decimals = 0;
-};
-
-Decimal parse_decimal(std::string_view text) {
-  Decimal decimal;
-  bool after_point = false;
-  HIPPOCRYPT_CHECK(!text.empty() && text.size() < 10, std::string{text});
-  for (const char c : text) {
-    if (c == '.') {
-      after_point = true;
-      continue;
-    }
-    HIPPOCRYPT_CHECK(c >= '0' && c <= '9', std::string{text});
-    decimal.digits = decimal.digits * 10 + static_cast<std::size_t>(c - '0');
-    if (after_point) ++decimal.decimals;
-  }
-  return decimal;
-}
-
-std::size_t scale_to(Decimal decimal, std::size_t decimals) {
-  for (; decimal.decimals < decimals; ++decimal.decimals) decimal.digits *= 10;
-  return decimal.digits;
-}
-
-std::string print_decimal(std::size_t digits, std::size_t decimals) {
-  std::string text = std::to_string(digits);
-  if (decimals == 0) return text;
-  if (text.size() <= decimals) text.insert(0, decimals + 1 - text.size(), '0');
-  text.insert(text.size() - decimals, ".");
-  return text;
+/// Returns how many digits follow the point of a number.
+std::size_t decimals_of(std::string_view number) {
+  cut_at(number, '.');
+  return number.size();
 }
 
 /// Returns the alternatives in the bracket at `at`, and moves `at` to the bracket that closes it.
@@ -83,10 +56,7 @@ std::size_t draw_zipf(SeededSequence& random, std::size_t count) {
   for (std::size_t i = 0; i < count; ++i) total += unit / (i + 1);
   std::uint64_t rest = random.below(total);
   std::size_t index = 0;
-  while (rest >= unit / (index + 1)) {
-    rest -= unit / (index + 1);
-    ++index;
-  }
+  for (; rest >= unit / (index + 1); ++index) rest -= unit / (index + 1);
   return index;
 }
 
@@ -146,20 +116,18 @@ std::string Expander::expand_slot(std::string_view slot, int depth) {
 }
 
 std::string Expander::expand_number(std::string_view range) {
-  std::array<Decimal, 3> parts{Decimal{}, Decimal{}, Decimal{1, 0}};  // low, high, step
-  std::size_t count = 0;
-  while (!range.empty()) {
-    HIPPOCRYPT_CHECK(count < parts.size());
-    parts[count++] = parse_decimal(cut_at(range, ':'));
-  }
-  HIPPOCRYPT_CHECK(count >= 2);
-  std::size_t decimals = 0;
-  for (const Decimal& part : parts) decimals = std::max(decimals, part.decimals);
-  const std::size_t low = scale_to(parts[0], decimals);
-  const std::size_t high = scale_to(parts[1], decimals);
-  const std::size_t step = scale_to(parts[2], decimals);
+  const std::string_view first = cut_at(range, ':'), last = cut_at(range, ':');
+  const std::size_t decimals =
+      std::max({decimals_of(first), decimals_of(last), decimals_of(range)});
+  const double scale = std::pow(10, decimals);
+  const auto scaled = [scale](std::string_view number) {
+    return static_cast<std::size_t>(std::llround(scale * std::stod(std::string{number})));
+  };
+  const std::size_t low = scaled(first), high = scaled(last),
+                    step = scaled(range.empty() ? "1" : range);
   HIPPOCRYPT_CHECK(low <= high && step > 0);
-  return print_decimal(low + step * draw_central(random_, 0, (high - low) / step), decimals);
+  const std::size_t drawn = low + step * draw_central(random_, 0, (high - low) / step);
+  return fmt::format("{:.{}f}", static_cast<double>(drawn) / scale, decimals);
 }
 
 const std::string& Expander::draw_entry(std::string_view list) {
@@ -169,12 +137,12 @@ const std::string& Expander::draw_entry(std::string_view list) {
   const Lists& lists = is_skewed ? **own : shared_;
   const auto found = lists.find(list);
   HIPPOCRYPT_CHECK(found != lists.end(), "no list called " + std::string{list});
-  const std::vector<std::string>* entries = &found->second;
-  HIPPOCRYPT_CHECK(!entries->empty(), "an empty list: " + std::string{list});
+  const std::vector<std::string>& entries = found->second;
+  HIPPOCRYPT_CHECK(!entries.empty(), "an empty list: " + std::string{list});
   const std::string* entry = nullptr;
   for (int draw = 0; draw <= redraws; ++draw) {
-    const std::size_t count = entries->size();
-    entry = &(*entries)[is_skewed ? draw_zipf(random_, count) : random_.below(count)];
+    entry =
+        &entries[is_skewed ? draw_zipf(random_, entries.size()) : random_.below(entries.size())];
     if (used_.count(entry) == 0) break;
   }
   used_.insert(entry);

@@ -1,5 +1,7 @@
 #include "task/notes/synth/fact_grammar.hpp"
 
+#include "base/replace_all.hpp"
+
 namespace hippocrypt::notes {
 namespace {
 
@@ -15,20 +17,6 @@ constexpr std::string_view no_disease = "<absent_diagnosis:{past}>";
 constexpr std::string_view drug = "<drug:{drug}>";
 constexpr std::string_view procedure = "<procedure:{procedure}>";
 
-std::string wording(std::string_view frame, std::string_view cue, std::string_view fact) {
-  std::string out;
-  for (const char c : frame) {
-    if (c == '@') {
-      out += cue;
-    } else if (c == '%') {
-      out += fact;
-    } else {
-      out.push_back(c);
-    }
-  }
-  return out;
-}
-
 /// `fact` is "<drug:{drug}>": its kind and the list that it is from.
 FactPart part(std::size_t percent, std::string_view fact, std::string_view frames,
               std::string_view cues) {
@@ -37,7 +25,7 @@ FactPart part(std::size_t percent, std::string_view fact, std::string_view frame
   for (std::size_t c = 0; c < all_cues.size(); ++c) {
     for (std::size_t f = 0; f < all_frames.size(); ++f) {
       auto& wordings = (c + f) % 4 == 3 ? out.heldout : out.training;
-      wordings.push_back(wording(all_frames[f], all_cues[c], fact));
+      wordings.push_back(replace_all(replace_all(all_frames[f], "%", fact), "@", all_cues[c]));
     }
   }
   return out;

@@ -25,7 +25,7 @@ struct FactPart {
 
 /// A way to write notes.
 struct FactForm {
-  std::string_view name;
+  std::string name;
   std::string_view separator;  ///< between parts
   std::vector<FactPart> parts;
 };

@@ -4,16 +4,6 @@
 #include "task/notes/synth/expander.hpp"
 
 namespace hippocrypt::notes {
-namespace {
-
-/// What only these templates use.
-void add_capitals(Facts& facts) {
-  const bool is_male = facts.at("sex") == "M";
-  facts["He"] = is_male ? "He" : "She";
-  facts["His"] = is_male ? "His" : "Her";
-}
-
-}  // namespace
 
 FactNote read_marks(std::string_view marked) {
   FactNote note;
@@ -40,8 +30,7 @@ FactNote read_marks(std::string_view marked) {
 
 FactNote write_fact_note(SeededSequence& random, const PatientCase& patient, std::size_t note_index,
                          const FactForm& form, Split split, bool invented) {
-  Facts facts = draw_note_facts(random, patient, note_index);
-  add_capitals(facts);
+  const Facts facts = draw_note_facts(random, patient, note_index);
   std::vector<const Lists*> lists{&patient.group->lists, &patient.speciality->lists};
   if (invented) lists.clear();
   Expander expander{random, facts, lists, invented ? invented_terms() : fact_lists()};

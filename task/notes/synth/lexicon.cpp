@@ -9,16 +9,14 @@ namespace hippocrypt::notes {
 namespace {
 
 Group make_group(const GroupSource& source) {
-  return Group{.sexes = std::string{source.sexes},
-               .age_low = source.age_low,
-               .age_high = source.age_high,
-               .lists = {{"diagnosis", split_entries(source.diagnoses)},
-                         {"complaint", split_entries(source.complaints)},
-                         {"finding", split_entries(source.findings)},
-                         {"test", split_entries(source.tests)},
-                         {"drug", split_entries(source.drugs)},
-                         {"procedure", split_entries(source.procedures)},
-                         {"plan", split_entries(source.plans)}}};
+  return {source,
+          {{"diagnosis", split_entries(source.diagnoses)},
+           {"complaint", split_entries(source.complaints)},
+           {"finding", split_entries(source.findings)},
+           {"test", split_entries(source.tests)},
+           {"drug", split_entries(source.drugs)},
+           {"procedure", split_entries(source.procedures)},
+           {"plan", split_entries(source.plans)}}};
 }
 
 Speciality make_speciality(const SpecialitySource& source) {

@@ -40,10 +40,7 @@ struct SpecialitySource {
 };
 
 /// A group with its lists split.
-struct Group {
-  std::string sexes;
-  std::size_t age_low;
-  std::size_t age_high;
+struct Group : GroupSource {
   Lists lists;  ///< diagnosis, complaint, finding, test, drug, procedure, plan
 };
 
@@ -61,10 +58,7 @@ struct Step {
 };
 
 /// A way to write a note: blocks in order, the steps within a block in random order.
-struct Style {
-  std::string_view name;
-  std::vector<std::vector<Step>> blocks;
-};
+using Style = std::vector<std::vector<Step>>;
 
 /// The entries of "a; b; c", with inner white space (and so line breaks) made one space.
 std::vector<std::string> split_entries(std::string_view text);

@@ -22,6 +22,8 @@ void set_person(SeededSequence& random, PatientCase& patient) {
   facts["age"] = std::to_string(patient.age);
   facts["sex"] = is_male ? "M" : "F";
   facts["he"] = is_male ? "he" : "she";
+  facts["He"] = is_male ? "He" : "She";
+  facts["His"] = is_male ? "His" : "Her";
   facts["his"] = is_male ? "his" : "her";
   facts["him"] = is_male ? "him" : "her";
   if (is_child) {
@@ -52,11 +54,11 @@ void set_disease(SeededSequence& random, PatientCase& patient) {
   facts["drug0"] = expander.expand("{drug}");
   facts["drug1"] = expander.expand("{drug}");
   facts["procedure0"] = expander.expand("{procedure}");
-  const std::string suffix = patient.age < adult_age ? "_child" : "";
-  const std::string comorbidity = suffix.empty() ? "{comorbidity}" : "{comorbidity_child}";
+  const bool is_child = patient.age < adult_age;
+  const std::string comorbidity = is_child ? "{comorbidity_child}" : "{comorbidity}";
   facts["comorbidity0"] = expander.expand(comorbidity);
   facts["comorbidity1"] = expander.expand(comorbidity);
-  facts["smoking"] = expander.expand(suffix.empty() ? "{smoking_adult}" : "{smoking_child}");
+  facts["smoking"] = expander.expand(is_child ? "{smoking_child}" : "{smoking_adult}");
   patient.used = expander.used();
 }
 
@@ -96,11 +98,7 @@ void set_bloods(SeededSequence& random, const PatientCase& patient, std::size_t 
 PatientCase draw_case(SeededSequence& random, const Speciality& speciality) {
   PatientCase patient{.speciality = &speciality,
                       .group = &speciality.groups[draw_zipf(random, speciality.groups.size())],
-                      .used = {},
-                      .facts = {},
-                      .age = 0,
-                      .acuity = draw_zipf(random, 4),
-                      .systolic = 0};
+                      .acuity = draw_zipf(random, 4)};
   set_person(random, patient);
   const bool is_child = patient.age < adult_age;
   patient.systolic = is_child ? 84 + patient.age : 104 + draw_central(random, 0, patient.age / 2);
@@ -120,9 +118,8 @@ Facts draw_note_facts(SeededSequence& random, const PatientCase& patient, std::s
   set_vitals(random, patient, acuity, facts);
   set_bloods(random, patient, acuity, facts);
   facts["day"] = std::to_string(draw_central(random, 2 + 2 * note_index, 7 + 3 * note_index));
-  const Facts known = facts;
   Expander expander{random,
-                    known,
+                    facts,
                     {&patient.group->lists, &patient.speciality->lists},
                     shared_lists(),
                     patient.used};

@@ -12,11 +12,11 @@ namespace hippocrypt::notes {
 struct PatientCase {
   const Speciality* speciality;
   const Group* group;
-  UsedEntries used;  ///< entries that the facts took, for notes to choose others
-  Facts facts;  ///< age, sex, diagnosis0, complaint0, drug0, drug1, ...; the same in every note
-  std::size_t age;
-  std::size_t acuity;  ///< 0 (well) to 3 (very ill) at the first note
-  std::size_t systolic;
+  UsedEntries used = {};  ///< entries that the facts took, for notes to choose others
+  Facts facts = {};       ///< age, sex, diagnosis0, drug0, ...; the same in every note
+  std::size_t age = 0;
+  std::size_t acuity = 0;  ///< 0 (well) to 3 (very ill) at the first note
+  std::size_t systolic = 0;
 };
 
 /// Draws a patient of `speciality`.

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdio>
+#include <ranges>
 #include <set>
 
 #include "base/text.hpp"
@@ -61,8 +61,7 @@ std::vector<Split> draw_splits(const SynthOptions& options) {
   const double wanted = static_cast<double>(options.patients) * options.heldout_share;
   const auto heldout = std::min(static_cast<std::size_t>(std::llround(wanted)),
                                 options.patients - 1);  // someone must be left to train on
-  std::vector<std::size_t> order(options.patients);
-  for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
+  auto order = std::views::iota(0UZ, options.patients) | std::ranges::to<std::vector>();
   SeededSequence random{options.seed, "synthetic split"};
   std::vector<Split> splits(options.patients, Split::train);
   for (std::size_t i = 0; i < heldout; ++i) {
@@ -82,7 +81,7 @@ std::string write_text(SeededSequence& random, const PatientCase& patient, std::
   const std::vector<Style>& styles = note_index == 0 ? first_styles() : later_styles();
   const Style& style = styles[random.below(styles.size())];
   std::string text;
-  for (std::vector<Step> block : style.blocks) {
+  for (std::vector<Step> block : style) {
     for (std::size_t i = 0; i + 1 < block.size(); ++i) {
       std::swap(block[i], block[i + random.below(block.size() - i)]);
     }
@@ -115,15 +114,11 @@ void write(SeededSequence& random, const SynthOptions& options, const PatientCas
 }  // namespace
 
 std::vector<std::string> form_names() {
-  std::vector<std::string> names;
-  for (const FactForm& form : fact_forms()) names.emplace_back(form.name);
-  return names;
+  return {std::from_range, fact_forms() | std::views::transform(&FactForm::name)};
 }
 
 std::vector<std::string> speciality_names() {
-  std::vector<std::string> names;
-  for (const Speciality& speciality : all_specialities()) names.push_back(speciality.name);
-  return names;
+  return {std::from_range, all_specialities() | std::views::transform(&Speciality::name)};
 }
 
 Result<std::vector<Note>> synthesize(const SynthOptions& options) {

@@ -61,8 +61,7 @@ SpecialitySource gastroenterology() {
               cover; transjugular liver biopsy; TIPS)",
             .plans = R"(daily weights and no added salt; six-monthly liver ultrasound; alcohol
               liaison referral; prophylactic ciprofloxacin; transplant assessment)"},
-           {.age_low = 30,
-            .age_high = 84,
+           {.age_high = 84,
             .diagnoses = R"(gastro-oesophageal reflux disease; duodenal ulcer; Barrett's
               oesophagus; Helicobacter pylori gastritis; upper gastrointestinal bleed;
               achalasia)",

@@ -66,7 +66,6 @@ SpecialitySource general_surgery() {
               cholecystectomy within {#2:6} weeks; aggressive fluid resuscitation)"},
            {.sexes = "mmf",
             .age_low = 24,
-            .age_high = 88,
             .diagnoses =
                 R"(inguinal hernia; incarcerated femoral hernia; umbilical hernia; incisional
                   hernia; pilonidal abscess; perianal abscess)",
@@ -89,7 +88,6 @@ SpecialitySource general_surgery() {
             .plans = R"(day case mesh repair; watch and wait; daily packing; stop smoking before
               surgery; emergency list today)"},
            {.age_low = 40,
-            .age_high = 88,
             .diagnoses =
                 R"(haemorrhoids; sigmoid diverticulitis; anal fissure; anastomotic leak; wound
                   infection; colonic obstruction)",

@@ -48,7 +48,6 @@ SpecialitySource nephrology() {
                 R"(blood pressure below 130/80; optimise the ACE inhibitor; dietitian for low
                   potassium; refer for vascular access; transplant work-up)"},
            {.age_low = 34,
-            .age_high = 88,
             .diagnoses =
                 R"(acute kidney injury stage 2; acute tubular necrosis; prerenal acute kidney
                   injury; acute interstitial nephritis; obstructive uropathy; hyperkalaemia)",

@@ -48,7 +48,6 @@ SpecialitySource orthopaedics() {
                 R"(theatre within 36 hours; orthogeriatric review; mobilise full weight bearing on
                   day 1; falls assessment and bone health; backslab and elevation)"},
            {.age_low = 50,
-            .age_high = 88,
             .diagnoses =
                 R"(osteoarthritis of the knee; osteoarthritis of the hip; aseptic loosening of a
                   hip replacement; prosthetic joint infection; hallux valgus)",

@@ -97,7 +97,6 @@ SpecialitySource psychiatry() {
                 R"(lithium level in 5 days; stop the antidepressant during mania; graded exposure;
                   mood diary; reduce caffeine and alcohol)"},
            {.age_low = 24,
-            .age_high = 88,
             .diagnoses =
                 R"(alcohol dependence syndrome; opioid dependence; emotionally unstable
                   personality disorder; delirium; vascular dementia; anorexia nervosa)",

@@ -22,7 +22,6 @@ SpecialitySource pulmonology() {
             weeks)",
       .groups =
           {{.age_low = 48,
-            .age_high = 88,
             .diagnoses =
                 R"(COPD; infective exacerbation of COPD; severe emphysema; type 2 respiratory
                   failure; alpha-1 antitrypsin deficiency; bronchiectasis)",

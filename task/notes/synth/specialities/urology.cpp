@@ -75,7 +75,6 @@ SpecialitySource urology() {
                   decompression; shock wave treatment; stone screen)"},
            {.sexes = "mmf",
             .age_low = 50,
-            .age_high = 88,
             .diagnoses =
                 R"(non-muscle invasive bladder cancer; muscle invasive bladder cancer; renal cell
                   carcinoma; visible haematuria; upper tract urothelial carcinoma; carcinoma in
