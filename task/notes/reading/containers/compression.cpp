@@ -1,14 +1,15 @@
-// libarchive reads zstd and bzip2. It does not verify gzip's checksums and lets an xz header demand
-// any amount of memory, so those two are read with the libraries that it uses itself.
+// Each format is read with its own library, because libarchive does not verify gzip's checksums,
+// lets an xz header demand any amount of memory, and ignores later members that are damaged.
 
 #include "task/notes/reading/containers/compression.hpp"
 
 #define ZLIB_CONST
-#include <archive.h>
-#include <archive_entry.h>
+#include <bzlib.h>
 #include <fmt/format.h>
 #include <lzma.h>
 #include <zlib.h>
+#include <zstd.h>
+#include <zstd_errors.h>
 
 #include <algorithm>
 #include <memory>
@@ -44,6 +45,10 @@ class CodecStream : public ByteStream {
       }
       const bool is_end = rest_.empty();
       if (is_end && may_end_) return std::size_t{0};
+      if (may_end_) {  // tar pads with zeros
+        rest_.remove_prefix(std::min(rest_.find_first_not_of('\0'), rest_.size()));
+        if (rest_.empty()) continue;
+      }
       HIPPOCRYPT_TRY(const std::size_t count, decode(rest_, buffer));
       produced_ += count;
       HIPPOCRYPT_TRY_VOID(
@@ -59,6 +64,12 @@ class CodecStream : public ByteStream {
 
   const std::filesystem::path& name() const { return input_.name; }
   Error damaged() const { return damaged_container(name(), what_); }
+  Error needs_memory(std::uint64_t limit_bytes, std::string_view command) const {
+    return {Errc::limit_exceeded,
+            fmt::format("{}: needs more than the limit of {} MiB of memory to unpack; if you trust "
+                        "the file, unpack it with '{}'",
+                        name().string(), limit_bytes >> 20, command)};
+  }
 
   bool may_end_ = false;  // All members so far are complete.
 
@@ -81,11 +92,7 @@ class GzipStream final : public CodecStream {
 
  private:
   Result<std::size_t> decode(std::string_view& in, std::span<char> out) override {
-    if (may_end_) {
-      in.remove_prefix(std::min(in.find_first_not_of('\0'), in.size()));  // tar pads with zeros
-      if (in.empty()) return std::size_t{0};
-      inflateReset(&state_);
-    }
+    if (may_end_) inflateReset(&state_);
     state_.next_in = reinterpret_cast<const Bytef*>(in.data());
     state_.avail_in = static_cast<uInt>(in.size());
     state_.next_out = reinterpret_cast<Bytef*>(out.data());
@@ -115,12 +122,7 @@ class XzStream final : public CodecStream {
     state_.next_out = reinterpret_cast<std::uint8_t*>(out.data());
     state_.avail_out = out.size();
     const lzma_ret status = lzma_code(&state_, in.empty() ? LZMA_FINISH : LZMA_RUN);
-    if (status == LZMA_MEMLIMIT_ERROR) {
-      return Error{Errc::limit_exceeded,
-                   fmt::format("{}: needs more than the limit of {} MiB of memory to unpack; if "
-                               "you trust the file, unpack it with 'unxz'",
-                               name().string(), max_xz_memory_bytes >> 20)};
-    }
+    if (status == LZMA_MEMLIMIT_ERROR) return needs_memory(max_xz_memory_bytes, "unxz");
     if (status != LZMA_OK && status != LZMA_STREAM_END) return damaged();
     may_end_ = status == LZMA_STREAM_END;
     in.remove_prefix(in.size() - state_.avail_in);
@@ -130,64 +132,54 @@ class XzStream final : public CodecStream {
   lzma_stream state_{};
 };
 
-Error lacks_compression(Compression compression) {
-  return Error{Errc::unsupported,
-               fmt::format("this system's libarchive was built without {}; unpack the file first",
-                           to_string(compression))};
-}
-
-class LibarchiveFilterStream final : public ByteStream {
+class ZstdStream final : public CodecStream {
  public:
-  LibarchiveFilterStream(CompressedInput input, Compression compression)
-      : compression_{compression},
-        packed_bytes_{input.packed_bytes},
-        input_{std::move(input.in), std::move(input.name), std::nullopt,
-               compression == Compression::zstd ? "zstd data" : "bzip2 data"} {}
-
-  Status open() {
-    // Without the library, libarchive would start a program instead.
-    const bool is_zstd = compression_ == Compression::zstd;
-    if ((is_zstd ? archive_libzstd_version() : archive_bzlib_version()) == nullptr) {
-      return Error{Errc::unsupported,
-                   input_.name().string() + ": " + lacks_compression(compression_).detail};
-    }
-    // An appended filter is the only one, whereas a supported one is stacked as often as it fits.
-    const int code = is_zstd ? ARCHIVE_FILTER_ZSTD : ARCHIVE_FILTER_BZIP2;
-    if (archive_read_append_filter(input_.handle(), code) != ARCHIVE_OK) return input_.failure();
-    archive_read_support_format_raw(input_.handle());
-    HIPPOCRYPT_TRY_VOID(input_.open());
-    archive_entry* entry = nullptr;
-    if (archive_read_next_header(input_.handle(), &entry) != ARCHIVE_OK) return input_.failure();
-    return {};
+  explicit ZstdStream(CompressedInput input) : CodecStream{std::move(input), "zstd data"} {
+    HIPPOCRYPT_CHECK(state_ != nullptr, "out of memory");
   }
-
-  Result<std::size_t> read(std::span<char> buffer) override {
-    if (has_ended_) return std::size_t{0};
-    HIPPOCRYPT_TRY(const std::size_t count, input_.read(buffer));
-    produced_ += count;
-    HIPPOCRYPT_TRY_VOID(
-        check_unpacked(input_.name(), packed_bytes_.value_or(input_.position()), produced_));
-    if (count > 0) return count;
-    // libarchive stops without a word at a member whose header is damaged.
-    has_ended_ = true;
-    const auto used = static_cast<std::uint64_t>(archive_filter_bytes(input_.handle(), -1));
-    HIPPOCRYPT_TRY_VOID(input_.drain());
-    if (input_.content_end() > used) return input_.failure();
-    return std::size_t{0};
-  }
+  ~ZstdStream() override { ZSTD_freeDCtx(state_); }
 
  private:
-  Compression compression_;
-  std::optional<std::uint64_t> packed_bytes_;
-  LibarchiveInput input_;
-  std::uint64_t produced_ = 0;
-  bool has_ended_ = false;
+  Result<std::size_t> decode(std::string_view& in, std::span<char> out) override {
+    ZSTD_inBuffer from{in.data(), in.size(), 0};
+    ZSTD_outBuffer to{out.data(), out.size(), 0};
+    const std::size_t status = ZSTD_decompressStream(state_, &to, &from);
+    if (ZSTD_getErrorCode(status) == ZSTD_error_frameParameter_windowTooLarge)
+      return needs_memory(max_zstd_window_bytes, "unzstd --long=31");
+    if (ZSTD_isError(status) != 0) return damaged();
+    may_end_ = status == 0;
+    in.remove_prefix(from.pos);
+    return to.pos;
+  }
+
+  ZSTD_DCtx* state_ = ZSTD_createDCtx();
 };
 
-la_ssize_t append_compressed(archive* /*writer*/, void* out, const void* bytes, std::size_t size) {
-  static_cast<std::string*>(out)->append(static_cast<const char*>(bytes), size);
-  return static_cast<la_ssize_t>(size);
-}
+class Bzip2Stream final : public CodecStream {
+ public:
+  explicit Bzip2Stream(CompressedInput input) : CodecStream{std::move(input), "bzip2 data"} {}
+  ~Bzip2Stream() override { BZ2_bzDecompressEnd(&state_); }
+
+ private:
+  Result<std::size_t> decode(std::string_view& in, std::span<char> out) override {
+    if (state_.state == nullptr) {  // A member begins.
+      const int status = BZ2_bzDecompressInit(&state_, 0, 0);
+      HIPPOCRYPT_CHECK(status == BZ_OK, "out of memory");
+    }
+    state_.next_in = const_cast<char*>(in.data());  // libbz2 does not write there
+    state_.avail_in = static_cast<unsigned>(in.size());
+    state_.next_out = out.data();
+    state_.avail_out = static_cast<unsigned>(out.size());
+    const int status = BZ2_bzDecompress(&state_);
+    if (status != BZ_OK && status != BZ_STREAM_END) return damaged();
+    may_end_ = status == BZ_STREAM_END;
+    if (may_end_) BZ2_bzDecompressEnd(&state_);
+    in.remove_prefix(in.size() - state_.avail_in);
+    return out.size() - state_.avail_out;
+  }
+
+  bz_stream state_{};
+};
 
 }  // namespace
 
@@ -209,27 +201,6 @@ Compression find_compression(std::string_view first_piece) {
   return Compression::none;
 }
 
-Status check_zstd_window(const std::filesystem::path& name, std::string_view first_piece) {
-  if (!first_piece.starts_with("\x28\xB5\x2F\xFD")) return {};
-  const auto byte = [first_piece](std::size_t at) -> std::uint64_t {
-    return at < first_piece.size() ? static_cast<unsigned char>(first_piece[at]) : 0;
-  };
-  // RFC 8878, section 3.1.1.1: the window of a single segment is its whole content.
-  std::uint64_t window = (8 + (byte(5) & 7)) << (7 + (byte(5) >> 3));
-  if ((byte(4) & 0x20) != 0) {
-    const std::size_t size_at = 5 + (std::size_t{1} << (byte(4) & 3)) / 2;
-    window = 0;
-    for (std::size_t i = 0; i < std::size_t{1} << (byte(4) >> 6); ++i) {
-      window |= byte(size_at + i) << (8 * i);
-    }
-  }
-  if (window <= max_zstd_window_bytes) return {};
-  return Error{Errc::limit_exceeded,
-               fmt::format("{}: needs more than the limit of {} MiB of memory to unpack; if you "
-                           "trust the file, unpack it with 'unzstd --long=31'",
-                           name.string(), max_zstd_window_bytes >> 20)};
-}
-
 InputFile decompressed(const InputFile& file, Compression compression,
                        std::optional<std::uint64_t> packed_bytes) {
   HIPPOCRYPT_CHECK(compression != Compression::none);
@@ -240,39 +211,21 @@ InputFile decompressed(const InputFile& file, Compression compression,
     if (compression == Compression::gzip)
       return Stream{std::make_unique<GzipStream>(std::move(input))};
     if (compression == Compression::xz) return Stream{std::make_unique<XzStream>(std::move(input))};
-    auto stream = std::make_unique<LibarchiveFilterStream>(std::move(input), compression);
-    HIPPOCRYPT_TRY_VOID(stream->open());
-    return Stream{std::move(stream)};
+    if (compression == Compression::zstd)
+      return Stream{std::make_unique<ZstdStream>(std::move(input))};
+    return Stream{std::make_unique<Bzip2Stream>(std::move(input))};
   };
   return {file.name(), std::nullopt, open};
 }
 
-Result<std::string> compress_with_zstd(std::string start, const PieceSource& rest) {
-  std::string out;
-  const std::unique_ptr<archive, decltype(&archive_write_free)> writer{archive_write_new(),
-                                                                       archive_write_free};
-  const std::unique_ptr<archive_entry, decltype(&archive_entry_free)> entry{archive_entry_new(),
-                                                                            archive_entry_free};
-  if (archive_write_add_filter_zstd(writer.get()) != ARCHIVE_OK) {
-    return lacks_compression(Compression::zstd);
-  }
-  archive_write_set_filter_option(writer.get(), "zstd", "compression-level", "1");
-  archive_write_set_format_raw(writer.get());
-  archive_write_set_bytes_per_block(writer.get(), 0);
-  archive_entry_set_filetype(entry.get(), AE_IFREG);
-  bool is_written =
-      archive_write_open(writer.get(), &out, nullptr, append_compressed, nullptr) == ARCHIVE_OK &&
-      archive_write_header(writer.get(), entry.get()) == ARCHIVE_OK;
-  for (std::string piece = std::move(start); is_written && !piece.empty();) {
-    is_written = archive_write_data(writer.get(), piece.data(), piece.size()) >= 0;
-    piece.clear();
-    HIPPOCRYPT_TRY_VOID(rest(piece));
-  }
-  if (!is_written || archive_write_close(writer.get()) != ARCHIVE_OK) {
-    return Error{Errc::io, "there is not enough memory to read the archive; unpack it first"};
-  }
-  out.shrink_to_fit();
-  return out;
+std::string zstd_frame(std::string_view bytes) {
+  constexpr int fastest = 1;
+  std::string frame(ZSTD_compressBound(bytes.size()), '\0');
+  const std::size_t size =
+      ZSTD_compress(frame.data(), frame.size(), bytes.data(), bytes.size(), fastest);
+  HIPPOCRYPT_CHECK(ZSTD_isError(size) == 0, "out of memory");
+  frame.resize(size);
+  return frame;
 }
 
 }  // namespace hippocrypt::notes

@@ -156,20 +156,19 @@ Status FileTree::count_unpacked(const Unwrapped& inner) {
 
 Result<TreeFile> FileTree::hold(ByteStream& in) {
   TreeFile file;
-  const auto read_piece = [&](std::string& piece) -> Result<bool> {
-    HIPPOCRYPT_TRY(const bool is_more, in.read_piece(piece));
-    file.size += piece.size();
-    HIPPOCRYPT_TRY_VOID(count_bytes(piece.size()));
-    return is_more;
-  };
   std::string bytes;
-  HIPPOCRYPT_TRY_VOID(read_piece(bytes));
-  if (!refuse_binary({}, bytes)) {
-    // Its first bytes are enough to refuse a PDF or a picture again later.
-    bytes.resize(std::min(bytes.size(), signature_bytes));
-  } else if (bytes.size() == piece_bytes) {
-    HIPPOCRYPT_TRY(bytes, compress_with_zstd(std::move(bytes), read_piece));
-    file.is_compressed = true;
+  for (std::string piece;; piece.clear()) {
+    HIPPOCRYPT_TRY(const bool is_more, in.read_piece(piece));
+    if (!is_more) break;
+    HIPPOCRYPT_TRY_VOID(count_bytes(piece.size()));
+    file.size += piece.size();
+    if (bytes.empty() && !refuse_binary({}, piece)) {
+      // Its first bytes are enough to refuse a PDF or a picture again later.
+      bytes = piece.substr(0, signature_bytes);
+      break;
+    }
+    file.is_compressed = file.size >= piece_bytes;
+    bytes += file.is_compressed ? zstd_frame(piece) : piece;
   }
   bytes.shrink_to_fit();
   file.bytes = std::make_shared<const std::string>(std::move(bytes));

@@ -55,7 +55,6 @@ Result<Unwrapped> unwrap(const InputFile& file) {
       return Error{Errc::limit_exceeded,
                    file.name().string() + ": is compressed more than twice; unpack it"};
     }
-    HIPPOCRYPT_TRY_VOID(check_zstd_window(file.name(), start));
     const Compression compression = find_compression(start);
     inner.file = layer == 0 ? decompressed(file, compression)
                             : decompressed(inner.file, compression, file.size().value_or(0));
