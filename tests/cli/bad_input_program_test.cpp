@@ -98,7 +98,9 @@ TEST_F(BadInputProgramTest, ANoteBeyondTheContextIsCutAndCounted) {
 TEST_F(BadInputProgramTest, BytesThatAreNotUtf8AreRefused) {
   append_notes(0, note_line("latin", "Fi\xE8vre \xFF\xC0 depuis hier") +
                       note_line("cut", "caf\xC3") + note_line("plain", "febrile since yesterday"));
-  expect_refused(simulate_plain(), 1, {"not UTF-8", "--encoding windows-1252"});
+  const json hospitals = json::parse(succeeded(simulate_plain({"--json"})).out).at("hospitals");
+  EXPECT_TRUE(contains_all(hospitals.at(0).at("failure").get<std::string>(),
+                           {"not UTF-8", "--encoding windows-1252"}));
 }
 
 TEST_F(BadInputProgramTest, ANaNWeightIsNamedWithItsTensor) {

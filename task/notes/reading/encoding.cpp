@@ -86,14 +86,14 @@ Result<Decoder> Decoder::create(std::string_view encoding) {
 }
 
 std::string Decoder::convert(bool are_last) {
-  std::string text;
+  // iconv repeats work whenever its room runs out.
+  std::string text, piece(3 * std::min<std::size_t>(waiting_.size(), 1 << 16) + 16, '\0');
   const auto step = [&](char** from, std::size_t* left) {
-    char piece[4096];
-    char* to = piece;
-    std::size_t room = sizeof piece;
+    char* to = piece.data();
+    std::size_t room = piece.size();
     const std::size_t done = ::iconv(iconv_.get(), from, left, &to, &room);
     const int problem = done == static_cast<std::size_t>(-1) ? errno : 0;
-    text.append(piece, sizeof piece - room);
+    text.append(piece.data(), to);
     return problem;
   };
   char* from = waiting_.data();

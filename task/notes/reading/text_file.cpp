@@ -28,7 +28,7 @@ struct Utf8Scan {
       if (is_surely_utf8()) break;
       if ((c & 0x80) != 0) ++high_bytes;
     }
-    line_feeds += static_cast<std::size_t>(std::ranges::count(valid, '\n'));
+    for (auto at = valid.find('\n'); at != valid.npos; at = valid.find('\n', at + 1)) ++line_feeds;
     if (line_feeds == 0) returns += static_cast<std::size_t>(std::ranges::count(valid, '\r'));
   }
   /// Another encoding does not give so many characters of UTF-8 by chance.
