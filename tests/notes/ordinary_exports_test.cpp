@@ -139,6 +139,10 @@ TEST_F(OrdinaryExportsTest, AColumnCalledInputIsATextWithoutAnAnswer) {
   const Note labelled = notes_of("input,output\na,cut\n", {.label = "output"}).notes.at(0);
   EXPECT_TRUE(labelled.is_plain());
   EXPECT_THAT(labelled.known().labels, ElementsAre("cut"));
+  for (const ReadOptions& options :
+       {ReadOptions{.text = "input"}, ReadOptions{.asked = {.labels = {"cut"}}}})
+    EXPECT_THAT(texts("mrn,history,input\n1,gout,a\n", verbatim_reading(options)),
+                ElementsAre("1: a"));
   ReadOptions unanswered = generation;
   unanswered.text = "input";
   expect_error("input,summary\na,b\n", Errc::malformed, "--answer", unanswered);

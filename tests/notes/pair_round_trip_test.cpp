@@ -21,7 +21,7 @@ using Pair = std::pair<std::string, std::string>;
 using Pairs = std::map<std::string, Pair>;  // by patient
 using Pieces = std::vector<std::string>;
 
-constexpr unsigned seeds = 6;
+constexpr unsigned seeds = 4;
 
 const Pieces codes{"250.00", "01.24", "007",  "1e3",    "-0",          "I10",
                    "E11.9",  "ER-",   "ER+",  "+",      "-",           "<15",

@@ -169,8 +169,8 @@ std::optional<std::size_t> lone_input(const FieldChoice& choice, std::span<const
                                       const ReadOptions& options) {
   if (options.asked.reads_inputs) return {};
   if (!options.text.empty()) return place_of_field(names, options.text);
-  const bool has_labels =
-      choice[FieldRole::label] || !options.label.empty() || !options.label_file.empty();
+  const bool has_labels = choice[FieldRole::label] || !options.label.empty() ||
+                          !options.label_file.empty() || !options.asked.labels.empty();
   return has_labels ? choice[FieldRole::input] : std::nullopt;
 }
 
@@ -305,7 +305,7 @@ Status FieldFinder::choose_named_pair(FieldChoice& choice,
   const auto answer = place_of_field(names, names_.answer);
   // The input is chosen as if there were no answer, so new notes are later read in the same way.
   ReadOptions of_input = names_;
-  of_input.is_verbatim = true;
+  of_input.is_verbatim = of_input.asked.reads_inputs = true;
   of_input.answer.clear();
   std::vector<std::string> others{names.begin(), names.end()};
   if (answer) others[*answer] = "(the answer)";
@@ -341,9 +341,12 @@ Status FieldFinder::choose_text(FieldChoice& choice, std::span<const std::string
                        !(choice[FieldRole::prompt] && choice[FieldRole::completion]);
   const bool allows_pair = names_.text.empty() || place_of_field(names, names_.text);
   if (candidates.empty() || is_half) {
-    if (allows_pair && choose_other_pair(choice, names, !names_.is_verbatim)) return {};
-    if (const auto text = lone_input(choice, names, names_))
-      candidates = {{FieldRole::text, *text}};
+    const auto text = lone_input(choice, names, names_);
+    // A model is asked with the same text as in training, whatever other columns there are.
+    const bool is_text =
+        text && text == choice[FieldRole::input] && !choice[FieldRole::instruction];
+    if (allows_pair && choose_other_pair(choice, names, !names_.is_verbatim || is_text)) return {};
+    if (text) candidates = {{FieldRole::text, *text}};
   }
   if (candidates.empty()) return no_text(names, names_);
   if (candidates.size() > 1) {
