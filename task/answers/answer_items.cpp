@@ -58,7 +58,7 @@ void add_json_items(const nlohmann::json& value, const std::string& keys, Answer
 /// and never within brackets or a number. Spaces separate only codes, such as "T2 N0" or "ER+ PR-".
 const RE2& item_pattern_for(std::string_view text) {
   static const RE2 strong_mark{R"([\n;；|])"}, between_strong_marks{R"([^\n;；|]+)"};
-  static const RE2 only_codes{R"(^(?:\pL[\pL\pN.]*(?:\pN[\pL\pN.]*|[+\-−])(?: +|$))+$)"};
+  static const RE2 only_codes{R"(^(?:\pL[\pL\pN.]*(?:\pN[\pL\pN.]*|[+\-−])(?: +|\.?$))+$)"};
   static const RE2 between_spaces{"[^ ]+"};
   static const RE2 between_commas{R"((?:\d+(?:,\d{1,3})+(?:\b|\pL)|[\w.]+|\([^()]*\)|[^,，、،])+)"};
   if (notes::has_match(text, strong_mark)) return between_strong_marks;
@@ -68,13 +68,13 @@ const RE2& item_pattern_for(std::string_view text) {
 AnswerItems listed_items(std::string_view text) {
   // Python prints a list with single quotes, and pandas saves it so.
   if (text.starts_with("['") && text.ends_with("']")) text = text.substr(1, text.size() - 2);
-  if (text.ends_with('.')) text.remove_suffix(1);
   const bool has_lines = text.contains('\n');
   AnswerItems items;
   for (const notes::TextPlace place : notes::matched_places(text, item_pattern_for(text))) {
     std::string_view item = without_outer_spaces(notes::text_at(text, place));
     const std::string numbering = fmt::format("{}. ", items.size() + 1);
     if (has_lines && item.starts_with(numbering)) item.remove_prefix(numbering.size());
+    if (item.ends_with('.')) item.remove_suffix(1);
     if (!item.empty()) items.emplace_back(item);
   }
   return items;

@@ -8,6 +8,15 @@
 #include "task/notes/pattern_places.hpp"
 
 namespace hippocrypt::task {
+namespace {
+
+/// The commas of "knives, other" do not divide it if the other text lists it as one item.
+void keep_whole_if_listed(std::string_view text, const RougeWords& of_other, RougeWords& own) {
+  if (text.ends_with('.')) text.remove_suffix(1);
+  if (std::ranges::contains(of_other, text)) own = {std::string{text}};
+}
+
+}  // namespace
 
 AnswerKind kind_of_reference(std::string_view reference) {
   constexpr double most_item_words = 6, least_sentence_words = 2;
@@ -48,7 +57,12 @@ RougeWords compared_units(AnswerKind kind, std::string_view text) {
 
 double answer_score(AnswerKind kind, std::string_view reference, std::string_view answer) {
   if (is_exact_match(reference, answer)) return 1;
-  return rouge_l(compared_units(kind, reference), compared_units(kind, answer));
+  RougeWords wanted = compared_units(kind, reference), given = compared_units(kind, answer);
+  if (kind == AnswerKind::values) {
+    keep_whole_if_listed(answer, wanted, given);
+    keep_whole_if_listed(reference, given, wanted);
+  }
+  return rouge_l(wanted, given);
 }
 
 }  // namespace hippocrypt::task

@@ -40,6 +40,9 @@ TEST(AnswerItems, AreFoundInAnyOrderAndLayout) {
               ElementsAre("1,000 IU", "cut (left, deep)"));
   EXPECT_THAT(answer_items("401.9,250.00"), ElementsAre("250.00", "401.9"));
   EXPECT_EQ(item_f1("['a', 'b']", "['b', 'a']"), 1);
+  EXPECT_EQ(item_f1("cut; toys, etc.", "toys, etc.; cut"), 1);
+  EXPECT_EQ(item_f1("ER+ PR-.", "PR- ER+"), 1);
+  EXPECT_EQ(item_f1("cut; arm; knives, other", "knives, other"), 0.5);
   EXPECT_DOUBLE_EQ(item_f1("a, b, c", "c, d, c"), 0.4);
 }
 

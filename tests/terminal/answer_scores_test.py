@@ -48,7 +48,8 @@ class AnswerScores(MeasuresTest):
         for own in items_of(references):
             other = draw.choice(everybody).split("; ")
             items = [wrong if draw.random() < 0.2 else right for right, wrong in zip(own, other, strict=False)]
-            answers.append("; ".join(draw.choice([items, items, items[::-1], items[:2], items + other[:1]])))
+            layouts = [items, items, items, items[::-1], items[:2], items[-1:], items + other[:1]]
+            answers.append("; ".join(draw.choice(layouts)))
         scores = self.score(references, answers)
         ours = scores["models"][0]
         equal = sum(answer == reference for answer, reference in zip(answers, references, strict=True))

@@ -87,7 +87,7 @@ class Content(ProgramTest):
         self.assertRegex(self.succeed(*compare), "(?s)exact matches in %.*ROUGE-L in %.*content score in %")
         notes = self.folder / "invented.csv"
         notes.write_text(notes.read_text().replace(".\n", "\n"))  # Without a full stop, an answer is a value.
-        shown = self.succeed("compare", "study.toml", "--epsilon=8", "--seeds=1")
+        shown = self.succeed("compare", "study.toml", "--epsilon=8,16", "--seeds=1")
         self.assertRegex(shown, "(?s)F1 of items in %.*exact matches in %")
         self.assertNotIn("ROUGE", shown)
         self.assertIn(",rouge,", (self.folder / "comparisons/study/runs.csv").read_text())
