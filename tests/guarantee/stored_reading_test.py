@@ -11,10 +11,11 @@ from program import MODEL
 
 WESTERN = "patient_id,text\n" + "".join(f"p{i},Patient {i} hatte nach {i} Tagen Übelkeit.\n" for i in range(40))
 CZECH = "text\n" + "".join(f"Pacient {i} má horečku už {i} dní po výkonu.\n" for i in range(40))
-RUSSIAN = "patient_id,text\n" + "".join(f"Иванов-{i},Visit {i}: температура и кашель.\n" for i in range(40))
+RUSSIAN = "patient_id,text\n" + "".join(
+    f"Иванов-{i},On visit {i} the patient said жара and asked for a window to be opened.\n" for i in range(40))
 TAGGED = "patient_id,prompt,completion\n" + "".join(
     f'p{i},Takes {i} mg aspirin.,"Takes {i} mg <span class=""drug"">aspirin</span>."\n' for i in range(40))
-SINGLE_NOTES = 'unit = "note"\nepsilon = 4\nbudget = 20\nsampling_rate = 1'
+SINGLE_NOTES = 'unit = "note"\nnoise_multiplier = 4\nbudget = 20\nsampling_rate = 1\nexpected_lot = 40'
 SPLIT_MOVED = "other patients may be held out"
 
 
@@ -31,10 +32,10 @@ class StoredRunTest(FrontEndTest):
         self.notes.touch()
         self.write_config("old.toml", {"st-anna": "notes.csv"}, "epsilon = 4\nbudget = 20\nsampling_rate = 1")
 
-    def begin(self, export: bytes, as_read: str, command: str = "train") -> None:
+    def begin(self, export: bytes, as_read: str) -> None:
         """Leaves the run that release 0.6.0 made of `export`, in which it read the table `as_read`."""
         self.notes.write_text(as_read)
-        self.finish(command, "old.toml")
+        self.finish("train", "old.toml")
         (self.folder / "runs/old/reading_rules_3").rename(self.folder / "runs/old/reading_rules_2")
         self.notes.write_bytes(export)
 
@@ -42,9 +43,9 @@ class StoredRunTest(FrontEndTest):
         shutil.rmtree(self.folder / "runs/old/adapter")  # as if it was killed after its last step
         self.assertIn("continues after step 1", self.finish("train", "old.toml", "--resume", "old"))
 
-    def check_no_second_account(self, option: str, privacy: str = "epsilon = 8\nsampling_rate = 1") -> None:
+    def check_no_second_account(self, option: str) -> None:
         shutil.copyfile(self.notes, self.folder / "copy.csv")
-        self.write_config("copy.toml", {"riverside": "copy.csv"}, privacy)
+        (self.folder / "copy.toml").write_text((self.folder / "old.toml").read_text().replace("st-anna", "riverside"))
         self.assertIn("overlap those of 'st-anna'", self.refusal("train", "copy.toml", *notes_with(option, "copy.csv")))
 
     def test_windows_1252_needs_its_name_only_in_a_new_run(self) -> None:
@@ -63,11 +64,13 @@ class StoredRunTest(FrontEndTest):
 
     def test_notes_without_patients_do_not_change_sides_unnoticed(self) -> None:
         self.write_config("old.toml", {"st-anna": "notes.csv"}, SINGLE_NOTES)
+        config = self.folder / "old.toml"
+        config.write_text(config.read_text().replace("patients = 50\n", ""))
         export = CZECH.encode("cp1250")
         self.begin(export, export.decode("cp1252"))
         self.assertNotIn(SPLIT_MOVED, self.finish("train", "old.toml", *notes_with('encoding = "windows-1252"')))
         self.assertIn(SPLIT_MOVED, self.finish("train", "old.toml", *notes_with('encoding = "windows-1250"')))
-        self.check_no_second_account('encoding = "windows-1250"', SINGLE_NOTES)
+        self.check_no_second_account('encoding = "windows-1250"')
 
     def test_answers_stay_without_their_tags(self) -> None:
         self.begin(TAGGED.encode(), TAGGED.replace('<span class=""drug"">', "").replace("</span>", ""))
@@ -90,12 +93,16 @@ class LostTextTest(FrontEndTest):
 
     def test_init_plan_and_train_show_what_reading_drops_and_changes(self) -> None:
         self.write_table([f",Nobody knows who had visit {i}." for i in range(10)]
-                         + ["a,<html><p>Chest clear.</p></html>", "b,It was 38\ufffdC on the day of admission."]
-                         + [f"empty{i}," for i in range(40)])
+                         + ["p30,<html><p>Chest clear.</p></html>", "p31,It was 38\ufffdC on the day of admission."]
+                         + [f"p{i}," for i in range(40)])
         for output in (self.init(), self.planned_notices(), self.finish("train", "federation.toml")):
             for words in ("patient ID is empty: 10", "no text to learn from: 40", "(U+FFFD): 1", "from HTML: 1"):
                 self.assertEqual(output.count(words), 1, output)
             self.assertNotIn("refused", output)
+
+    def test_init_shows_a_loss_once_although_it_reads_pairs_twice(self) -> None:
+        (self.folder / "notes.csv").write_text(TAGGED + ",Takes nothing.,None at all.\n")
+        self.assertEqual(self.init().count("patient ID is empty: 1"), 1)
 
     def test_a_large_loss_is_refused_before_any_charge(self) -> None:
         for row, cause in (("q{0},????{0}??????", "have lost many characters"),
