@@ -112,7 +112,8 @@ Status survey_source(NotesSource& source, const Dialogue& user, NotesSurvey& sur
     survey.most_notes = std::max(survey.most_notes, static_cast<std::size_t>(trained));
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       user.note(*dropped);
-    user.note_all(federation::reading_forecast(file.report, source.path, source.fields));
+    survey.of_reading.append_range(
+        federation::reading_forecast(file.report, source.path, source.fields));
     return {};
   }
   const std::string alone = ", or, if no two notes are of the same patient, give --patient none";

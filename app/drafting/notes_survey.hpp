@@ -19,6 +19,7 @@ struct NotesSurvey : task::TaskSurvey {
   std::set<std::string> spellings;  ///< of all labels
   ListMatches matches;
   std::vector<notes::PairReport> pairs;  ///< one for each source
+  std::vector<Notice> of_reading;        ///< are shown once the notes have been read for their task
   bool has_suggested_task = false;       ///< No option has said anything about the task.
   std::string remark;                    ///< on annotations that the task does not use
   std::string partition;                 ///< describes how the table is divided

@@ -128,6 +128,7 @@ Result<std::vector<NotesSource>> choose_by_notes(DraftOptions& options,
   HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(options, may_publish, user.note, given));
   read_for_list(given, fields);
   HIPPOCRYPT_TRY(auto sources, survey_for_task(options, of_start, given, user, survey));
+  user.note_all(survey.of_reading);
   if (notes_decide) HIPPOCRYPT_TRY_VOID(settle_model_by_notes(options, given, survey, user));
   HIPPOCRYPT_TRY_VOID(survey.matches.summary());
   inherit_mention_details(of_start, given);
