@@ -27,8 +27,9 @@ class BlankAnswers(ProgramTest):
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
         os.write(keyboard, typed.encode())
-        return subprocess.run([PROGRAM, *INIT], cwd=self.folder, env=self.environment, stdin=terminal, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=True, timeout=300).stdout
+        subprocess.run([PROGRAM, *INIT], cwd=self.folder, env=self.environment, stdin=terminal, stderr=terminal,
+                       stdout=subprocess.DEVNULL, check=True, timeout=300)
+        return " ".join(os.read(keyboard, 4096).decode().split())
 
     def served_answer(self, text: str) -> str:
         service = self.start("serve", "--port=0", "--token-file=token", "--run=study")
@@ -41,7 +42,7 @@ class BlankAnswers(ProgramTest):
 
     def test_none_is_learned_and_scored(self) -> None:
         self.assertIn("12 of 24 answers are blank", self.init_at_a_terminal("none\n"))
-        self.assertIn("blank", self.succeed("train", "study.toml"))
+        self.assertIn('mean "none": 11 of 22', " ".join(self.succeed("train", "study.toml").split()))
         rows = self.succeed("generate", "pairs.csv", "--run=study", "--json").splitlines()
         self.assertEqual([json.loads(row)["answer"] for row in rows[:2]], list(ANSWERS.values()))
         self.assertEqual(self.served_answer("Takes no drugs."), "")
@@ -49,10 +50,10 @@ class BlankAnswers(ProgramTest):
         self.assertEqual(scores["notes"], 22)
 
     def test_a_script_must_say_what_many_blanks_mean(self) -> None:
-        self.succeed(*INIT)
+        self.assertEqual(self.start(*INIT).communicate()[1].count("a run will be refused"), 1)
         self.assertRegex(self.refusal("train", "study.toml"), "12 of 24 notes have a blank answer.*--uncoded none")
         self.succeed(*INIT, "--uncoded=unknown", "--set=run.steps_per_round=1", "--output=known.toml")
-        self.assertIn("blank", self.succeed("train", "known.toml"))
+        self.assertIn("blank or unknown: 12", " ".join(self.succeed("train", "known.toml").split()))
 
 
 if __name__ == "__main__":
