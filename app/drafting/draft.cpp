@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <memory>
-#include <set>
 
 #include "app/drafting/split_files.hpp"
 #include "app/drafting/start.hpp"
@@ -209,20 +207,9 @@ Result<Draft> add_measured_settings(DraftOptions& options, Draft draft, OpenBoun
   return redraft();
 }
 
-/// Notes are read again once their task is known, which must not repeat their warnings.
-Dialogue without_repeated_notices(Dialogue user) {
-  user.note = [note = user.note,
-               told = std::make_shared<std::set<std::string>>()](const Notice& notice) {
-    if (told->insert(notice.text).second) note(notice);
-  };
-  return user;
-}
-
 }  // namespace
 
-Result<Draft> draft_config(const DraftOptions& given, const Dialogue& dialogue,
-                           NotesSurvey& survey) {
-  const Dialogue user = without_repeated_notices(dialogue);
+Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, NotesSurvey& survey) {
   DraftOptions options = given;
   options.settings = options.all_settings();
   HIPPOCRYPT_TRY_VOID(join_split_files(options, user.note));
