@@ -161,6 +161,8 @@ class InTheConsole(WithdrawalTest, ConsoleTest):
         self.upload("one-registry.csv", (self.folder / "one-registry.csv").read_bytes())
         kept = "Fall;MRN;Befund\r\n1;P16;Größe 2 cm\r\n".encode("cp1252")
         self.upload("unread.csv", kept + b'2;P017;"Specimen 17 of one.\r\nSecond line"\r\n')
+        line = b'{"patient_id": "P16", "text": "No tumour.", "weight": NaN}\n'
+        self.upload("python.jsonl", line + line.replace(b"P16", b"P17"))
         self.upload("others.csv", b"patient_id,text\nP18,Carcinoma of the lung.\n")
         self.upload("letter.txt", b"Dear colleague, thank you.")
         (self.work / "notes/own.csv").write_bytes(notes)
@@ -179,6 +181,7 @@ class InTheConsole(WithdrawalTest, ConsoleTest):
         self.assertEqual([job["job"] for job in self.ask("/api/jobs")["jobs"]], ["table-2"])
         self.assertEqual([file.name for file in self.work.rglob("*.csv") if b"P17," in file.read_bytes()], ["own.csv"])
         self.assertEqual((self.work / "notes/unread.csv").read_bytes(), kept)
+        self.assertEqual((self.work / "notes/python.jsonl").read_bytes(), line)
         self.assertEqual(len((self.work / "notes/one.csv").read_text().splitlines()), 100)
         self.finish_job("evaluation")
         self.check_that_a_running_job_leaves_nothing(notes)

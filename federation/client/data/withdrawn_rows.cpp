@@ -10,6 +10,7 @@
 #include "base/utf8.hpp"
 #include "task/notes/reading/field_names.hpp"
 #include "task/notes/reading/file_formats.hpp"
+#include "task/notes/reading/json_fields.hpp"
 #include "task/notes/reading/tables/table_opener.hpp"
 
 namespace hippocrypt::federation {
@@ -29,7 +30,8 @@ std::optional<std::size_t> place_of_patient(std::span<const std::string> names,
 
 /// Returns the row's patient ID, or an empty text.
 std::string patient_of_row(const std::string& line, std::string_view option) {
-  const auto row = nlohmann::json::parse(replace_invalid_utf8(line).text, nullptr, false);
+  const std::string text = notes::as_strict_json(replace_invalid_utf8(line).text);
+  const auto row = nlohmann::json::parse(text, nullptr, false);
   if (!row.is_object()) return {};
   std::vector<std::string> names;
   for (const auto& field : row.items()) names.push_back(field.key());
