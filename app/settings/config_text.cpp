@@ -56,7 +56,9 @@ Result<std::string> read_config_text(const std::filesystem::path& path, std::siz
   const auto line = 1 + std::ranges::count(text.substr(0, valid), '\n');
   return Error{
       Errc::invalid_config,
-      fmt::format("{}:{}: the text is not UTF-8; save the file as UTF-8", path.string(), line)};
+      fmt::format(
+          "{}:{}: the text is not UTF-8; save the file as UTF-8, or replace it if it is damaged",
+          path.string(), line)};
 }
 
 std::string explain_toml_error(std::string_view text, std::size_t number,

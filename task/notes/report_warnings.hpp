@@ -54,7 +54,7 @@ inline std::vector<Notice> losses_and_changes(const NoteFileReport& report,
   std::vector<Notice> notices = loss_warnings(report, name);
   std::string changes;
   for (const auto& [finding, count] : report.findings) {
-    if (finding.changes_reading && !finding.is_loss)
+    if ((finding.changes_reading || finding.differs_in_earlier_run) && !finding.is_loss)
       changes += fmt::format("{} {}: {}", changes.empty() ? ':' : ';', finding.words, count);
   }
   if (!changes.empty()) notices.push_back(Notice::info("notes_read", name + changes));

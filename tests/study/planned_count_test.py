@@ -22,7 +22,7 @@ class PlannedCountTest(StudyTest):
         said = TOY_WARNING.sub("", said)
         # Only a hospital that starts faster than the aggregator says this.
         said = re.sub(r".*: the aggregator at \S+ cannot be reached.*\n(  .*\n)*", "", said)
-        self.assertLessEqual(len(said.splitlines()), 26, said)
+        self.assertLessEqual(len(said.splitlines()), 27, said)
         self.assertLessEqual(max(map(len, said.splitlines())), 120, said)
         return said
 

@@ -42,7 +42,9 @@ class BlankAnswers(ProgramTest):
 
     def test_none_is_learned_and_scored(self) -> None:
         self.assertIn("12 of 24 answers are blank", self.init_at_a_terminal("none\n"))
-        self.assertIn('mean "none": 11 of 22', " ".join(self.succeed("train", "study.toml").split()))
+        output, errors = self.start("train", "study.toml").communicate()
+        self.assertIn("blank answers that mean none: 12", " ".join(errors.split()))
+        self.assertIn('mean "none": 11 of 22', " ".join(output.split()))
         rows = self.succeed("generate", "pairs.csv", "--run=study", "--json").splitlines()
         self.assertEqual([json.loads(row)["answer"] for row in rows[:2]], list(ANSWERS.values()))
         self.assertEqual(self.served_answer("Takes no drugs."), "")

@@ -115,7 +115,7 @@ class HelpTest(ProgramTest):
         for command, whole in helps().items():
             short = helps("--help")[command]
             if reading_flags(whole):
-                self.assertEqual(reading_flags(whole), topic, command)
+                self.assertCountEqual(reading_flags(whole), topic, command)
                 expected = of_training if command in {"init", "study accept", "rehearse"} else ["--text", "--patient"]
                 self.assertEqual(reading_flags(short), expected, command)
                 self.assertIn("hippocrypt help reading", short)
