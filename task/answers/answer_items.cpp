@@ -55,10 +55,12 @@ void add_json_items(const nlohmann::json& value, const std::string& keys, Answer
 }
 
 /// Returns the pattern of one item of the text. Commas separate only where no stronger mark does,
-/// and never within brackets or a number. Spaces separate only codes, such as "T2 N0" or "ER+ PR-".
+/// and never within brackets or a number. Spaces separate only codes, such as "T2 N0", "ER+ PR-" or
+/// "401.9 250".
 const RE2& item_pattern_for(std::string_view text) {
   static const RE2 strong_mark{R"([\n;；|])"}, between_strong_marks{R"([^\n;；|]+)"};
-  static const RE2 only_codes{R"(^(?:\pL[\pL\pN.]*(?:\pN[\pL\pN.]*|[+\-−])(?: +|\.?$))+$)"};
+  static const RE2 only_codes{
+      R"(^(?:(?:\pL[\pL\pN.]*(?:\pN[\pL\pN.]*|[+\-−])|\d{3}[\d./]*)(?: +|\.?$))+$)"};
   static const RE2 between_spaces{"[^ ]+"};
   static const RE2 between_commas{R"((?:\d+(?:,\d{1,3})+(?:\b|\pL)|[\w.]+|\([^()]*\)|[^,，、،])+)"};
   if (notes::has_match(text, strong_mark)) return between_strong_marks;

@@ -38,7 +38,9 @@ TEST(AnswerItems, AreFoundInAnyOrderAndLayout) {
   EXPECT_THAT(answer_items("cut; knives, other"), ElementsAre("cut", "knives, other"));
   EXPECT_THAT(answer_items("1,000 IU, cut (left, deep)"),
               ElementsAre("1,000 IU", "cut (left, deep)"));
-  EXPECT_THAT(answer_items("401.9,250.00"), ElementsAre("250.00", "401.9"));
+  for (const char* list : {"401.9,250.00", "401.9 250.00"})
+    EXPECT_THAT(answer_items(list), ElementsAre("250.00", "401.9")) << list;
+  EXPECT_THAT(answer_items("1 250 000"), ElementsAre("1 250 000"));
   EXPECT_EQ(item_f1("['a', 'b']", "['b', 'a']"), 1);
   EXPECT_EQ(item_f1("cut; toys, etc.", "toys, etc.; cut"), 1);
   EXPECT_EQ(item_f1("ER+ PR-.", "PR- ER+"), 1);
