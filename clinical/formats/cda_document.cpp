@@ -225,7 +225,8 @@ Result<CdaDocument> parse_cda(const std::string& text, std::size_t& line) {
   Status status = reader.add(xml);
   if (status) status = reader.finish();
   if (status) return handler.take();
-  line = reader.line() + static_cast<std::size_t>(std::count(text.c_str(), xml.data(), '\n'));
+  const std::string skipped = text.substr(0, text.size() - xml.size());
+  line = reader.line() + static_cast<std::size_t>(std::ranges::count(skipped, '\n'));
   return status.error();
 }
 

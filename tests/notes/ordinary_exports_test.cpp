@@ -8,10 +8,6 @@
 namespace hippocrypt::notes::ordinary_exports_test {
 
 using ::testing::ElementsAre;
-using OrdinaryExportsTest = NoteFiles;
-
-const ReadOptions generation{.asked = {.reads_inputs = true}, .pairs = {.has_second_rules = true}};
-const std::vector<Turn> exchange{{Role::user, "q"}, {Role::assistant, "a"}};
 
 std::string said(const char* role, const char* json) {
   return fmt::format(R"({{"role":"{}","content":{}}})", role, json);
@@ -23,7 +19,12 @@ std::string chat_of(const std::vector<std::string>& messages) {
   return R"({"messages":[)" + list + "]}\n";
 }
 
-const std::string question = said("user", R"("q")"), answer = said("assistant", R"("a")");
+struct OrdinaryExportsTest : NoteFiles {
+  const ReadOptions generation{.asked = {.reads_inputs = true},
+                               .pairs = {.has_second_rules = true}};
+  const std::vector<Turn> exchange{{Role::user, "q"}, {Role::assistant, "a"}};
+  const std::string question = said("user", R"("q")"), answer = said("assistant", R"("a")");
+};
 
 TEST_F(OrdinaryExportsTest, ATableInOneObjectIsRefusedWithTheRemedy) {
   for (const char* json :

@@ -7,6 +7,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <random>
+#include <span>
 
 #include "base/replace_all.hpp"
 #include "base/trim.hpp"
@@ -19,37 +20,40 @@ namespace hippocrypt::notes::pair_round_trip_test {
 using Json = nlohmann::ordered_json;
 using Pair = std::pair<std::string, std::string>;
 using Pairs = std::map<std::string, Pair>;  // by patient
-using Pieces = std::vector<std::string>;
+using Pieces = std::span<const char* const>;
 
 constexpr unsigned seeds = 4;
 
-const Pieces codes{"250.00", "01.24", "007",  "1e3",    "-0",          "I10",
-                   "E11.9",  "ER-",   "ER+",  "+",      "-",           "<15",
-                   ">15",    "=A1",   "50 %", "None",   "NA",          "N/A",
-                   "true",   "[]",    "{}",   "[1, 2]", R"({"a": 1})", "NaN, Infinity"};
-const Pieces words{"sore eye", "it's", "\"", "a \"b\"", "C:\\new", "#", "Übelkeit", "œdème", "5 €"};
-const Pieces scripts{"horečka", "боль", "头痛", "発熱", "ألم", "כאב", "दर्द", "πόνος", "🙂"};
-const Pieces tags{"<b>", "</b>", "<span class=\"drug\">ASA</span>", "<br>", "&lt;", "{\\rtf1 a}"};
-const Pieces joints{" ", " ", "", ", ", ";", "|", "\t", "\n", "\n\n"};
+constexpr const char* codes[]{"250.00", "01.24", "007",  "1e3",    "-0",          "I10",
+                              "E11.9",  "ER-",   "ER+",  "+",      "-",           "<15",
+                              ">15",    "=A1",   "50 %", "None",   "NA",          "N/A",
+                              "true",   "[]",    "{}",   "[1, 2]", R"({"a": 1})", "NaN, Infinity"};
+constexpr const char* words[]{"sore eye", "it's",     "\"",    "a \"b\"", "C:\\new",
+                              "#",        "Übelkeit", "œdème", "5 €"};
+constexpr const char* scripts[]{"horečka", "боль", "头痛",  "発熱", "ألم",
+                                "כאב",     "दर्द",  "πόνος", "🙂"};
+constexpr const char* tags[]{"<b>",  "</b>", "<span class=\"drug\">ASA</span>",
+                             "<br>", "&lt;", "{\\rtf1 a}"};
+constexpr const char* joints[]{" ", " ", "", ", ", ";", "|", "\t", "\n", "\n\n"};
 
 /// Inputs have no tags, because those are converted. About one answer in six is blank.
-Pairs random_pairs(unsigned seed, const Pieces& foreign = scripts) {
+Pairs random_pairs(unsigned seed, Pieces foreign = scripts) {
   std::mt19937 random{seed};
-  const auto one_of = [&random](const Pieces& pieces) { return pieces[random() % pieces.size()]; };
-  const auto text_of = [&](const std::vector<const Pieces*>& kinds, std::size_t count) {
+  const auto one_of = [&random](Pieces pieces) { return pieces[random() % pieces.size()]; };
+  const auto text_of = [&](const std::vector<Pieces>& kinds, std::size_t count) {
     std::string text;
     for (std::size_t i = 0; i < count; ++i) {
       if (i > 0) text += one_of(joints);
-      text += one_of(*kinds[random() % kinds.size()]);
+      text += one_of(kinds[random() % kinds.size()]);
     }
     return text;
   };
   Pairs pairs;
   for (int i = 10; i < 50; ++i) {
     Pair& pair = pairs[fmt::format("P{}", i)];
-    pair.first = text_of({&codes, &words, &foreign}, 1 + random() % 6);
+    pair.first = text_of({codes, words, foreign}, 1 + random() % 6);
     const std::size_t count = random() % 6;
-    pair.second = text_of({&codes, &codes, &words, &foreign, &tags}, (count + 1) / 2);
+    pair.second = text_of({codes, codes, words, foreign, tags}, (count + 1) / 2);
   }
   return pairs;
 }
@@ -82,7 +86,7 @@ std::string table_of(const Pairs& pairs, char separator, const std::string& line
 
 std::string workbook_of(const Pairs& pairs) {
   std::string rows;
-  const auto add_row = [&rows](const Pieces& cells) {
+  const auto add_row = [&rows](const std::vector<std::string>& cells) {
     rows += "<row>";
     for (const std::string& cell : cells) {
       rows += fmt::format(R"(<c t="inlineStr"><is><t>{}</t></is></c>)",
@@ -118,48 +122,50 @@ Json message(const char* role, const Json& content) {
 
 using Layout = std::function<Json(const std::string& input, const std::string& answer)>;
 
-const std::map<std::string, Layout> json_layouts{
-    {"pair",
-     [](auto& in, auto& out) {
-       return Json{{"input", in}, {"answer", out}};
-     }},
-    {"prompt",
-     [](auto& in, auto& out) {
-       return Json{{"prompt", in}, {"completion", out}};
-     }},
-    {"Alpaca with null",
-     [](auto& in, auto& out) {
-       return Json{{"instruction", in}, {"output", out.empty() ? Json{} : Json(out)}};
-     }},
-    {"TRL",
-     [](auto& in, auto& out) {
-       return Json{{"prompt", Json::array({message("user", in)})},
-                   {"completion", Json::array({message("assistant", out)})}};
-     }},
-    {"OpenAI",
-     [](auto& in, auto& out) {
-       Json call = message("assistant", nullptr);
-       call["tool_calls"] = Json::array({{{"id", "1"}}});
-       return Json{{"messages", Json::array({message("system", ""), message("user", in), call,
-                                             message("tool", "x"), message("assistant", out)})}};
-     }},
-    {"ShareGPT",
-     [](auto& in, auto& out) {
-       Json turns = Json::array();
-       for (const auto& [from, value] : std::vector<Pair>{
-                {"human", in}, {"function_call", "{}"}, {"observation", "x"}, {"gpt", out}})
-         turns.push_back({{"from", from}, {"value", value}});
-       return Json{{"conversations", turns}};
-     }},
-    {"Anthropic", [](auto& in, auto& out) {
-       const auto parts = [](const char* type, const std::string& text) {
-         return Json::array({{{"type", type}, {"text", text}}});
-       };
-       return Json{{"messages", Json::array({message("user", parts("text", in)),
-                                             message("assistant", parts("tool_use", "")),
-                                             message("user", parts("tool_result", "")),
-                                             message("assistant", parts("text", out))})}};
-     }}};
+std::map<std::string, Layout> json_layouts() {
+  return {
+      {"pair",
+       [](auto& in, auto& out) {
+         return Json{{"input", in}, {"answer", out}};
+       }},
+      {"prompt",
+       [](auto& in, auto& out) {
+         return Json{{"prompt", in}, {"completion", out}};
+       }},
+      {"Alpaca with null",
+       [](auto& in, auto& out) {
+         return Json{{"instruction", in}, {"output", out.empty() ? Json{} : Json(out)}};
+       }},
+      {"TRL",
+       [](auto& in, auto& out) {
+         return Json{{"prompt", Json::array({message("user", in)})},
+                     {"completion", Json::array({message("assistant", out)})}};
+       }},
+      {"OpenAI",
+       [](auto& in, auto& out) {
+         Json call = message("assistant", nullptr);
+         call["tool_calls"] = Json::array({{{"id", "1"}}});
+         return Json{{"messages", Json::array({message("system", ""), message("user", in), call,
+                                               message("tool", "x"), message("assistant", out)})}};
+       }},
+      {"ShareGPT",
+       [](auto& in, auto& out) {
+         Json turns = Json::array();
+         for (const auto& [from, value] : std::vector<Pair>{
+                  {"human", in}, {"function_call", "{}"}, {"observation", "x"}, {"gpt", out}})
+           turns.push_back({{"from", from}, {"value", value}});
+         return Json{{"conversations", turns}};
+       }},
+      {"Anthropic", [](auto& in, auto& out) {
+         const auto parts = [](const char* type, const std::string& text) {
+           return Json::array({{{"type", type}, {"text", text}}});
+         };
+         return Json{{"messages", Json::array({message("user", parts("text", in)),
+                                               message("assistant", parts("tool_use", "")),
+                                               message("user", parts("tool_result", "")),
+                                               message("assistant", parts("text", out))})}};
+       }}};
+}
 
 Json records_of(const Pairs& pairs, const Layout& layout) {
   Json records = Json::array();
@@ -235,7 +241,7 @@ TEST_P(PairRoundTripTest, Encodings) {
 }
 
 TEST_P(PairRoundTripTest, Json) {
-  for (const auto& [name, layout] : json_layouts) {
+  for (const auto& [name, layout] : json_layouts()) {
     const Json records = records_of(pairs_, layout);
     expect_read(json_lines_of(records), name);
     expect_read(records.dump(2, ' ', true), name + " as a list");
@@ -262,7 +268,7 @@ TEST_P(PairRoundTripTest, SuppliedAndConvertedNotes) {
     supplied.push_back({.patient_id = patient, .text = pair.second, .prompt = pair.first});
   expect_same(read_supplied_notes(supplied, "source", options()), pairs_, "supplied");
   for (const char* layout : {"pair", "OpenAI"}) {
-    const NoteFile file = notes_of(records_of(pairs_, json_layouts.at(layout)).dump(), options());
+    const NoteFile file = notes_of(records_of(pairs_, json_layouts().at(layout)).dump(), options());
     const Status written = write_notes(path(), file.notes);
     ASSERT_TRUE(written.has_value()) << written.error().detail;
     expect_same(read_notes(path(), options()), pairs_, layout);

@@ -17,8 +17,9 @@
 namespace hippocrypt::notes {
 namespace {
 
-const std::string pandas_remedy =
-    "with pandas, write it with to_json(orient=\"records\", lines=True)";
+std::string with_pandas_remedy(const std::string& cause) {
+  return cause + "; with pandas, write it with to_json(orient=\"records\", lines=True)";
+}
 
 /// Returns whether an object is a whole table, as every orient of pandas but "records" writes it.
 bool is_whole_table(std::string_view json, const NoteSource& source) {
@@ -116,7 +117,7 @@ Result<bool> JsonObjects::find_start() {
       is_after_list_ = true;
     } else {
       return Error{Errc::malformed,
-                   "not a JSON object; a list of notes has only objects; " + pandas_remedy};
+                   with_pandas_remedy("not a JSON object; a list of notes has only objects")};
     }
   }
 }
@@ -192,9 +193,9 @@ Status read_json_notes(TextFile& file, NoteSource& source) {
                                              : source.read_lines(JsonObjects{file}, take, flush);
   if (is_table)
     return source.at(
-        0, {Errc::unsupported, "this is a whole table in one JSON object; " + pandas_remedy});
+        0, {Errc::unsupported, with_pandas_remedy("this is a whole table in one JSON object")});
   if (read || objects > 0 || read.error().code != Errc::limit_exceeded) return read;
-  return read.error().with_detail(read.error().detail + "; " + pandas_remedy);
+  return read.error().with_detail(with_pandas_remedy(read.error().detail));
 }
 
 }  // namespace hippocrypt::notes
