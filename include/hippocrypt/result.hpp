@@ -58,29 +58,6 @@ struct Error {
 
   /// Returns the same code and reason with another sentence, such as one that adds a file's name.
   Error with_detail(std::string text) const { return {code, std::move(text), reason}; }
-
-  /// These keep `auto [code, detail] = error` valid, although there is a third member.
-  template <std::size_t index>
-  auto& get() & noexcept {
-    return part<index>(*this);
-  }
-  template <std::size_t index>
-  auto& get() const& noexcept {
-    return part<index>(*this);
-  }
-  template <std::size_t index>
-  auto&& get() && noexcept {
-    return std::move(part<index>(*this));
-  }
-
- private:
-  template <std::size_t index, class Self>
-  static auto& part(Self& self) noexcept {
-    if constexpr (index == 0)
-      return self.code;
-    else
-      return self.detail;
-  }
 };
 
 /// "code: detail"
@@ -183,13 +160,6 @@ class [[nodiscard]] Result<void> : public Result<Ok> {
 using Status = Result<void>;
 
 }  // namespace hippocrypt
-
-template <>
-struct std::tuple_size<hippocrypt::Error> : std::integral_constant<std::size_t, 2> {};
-template <std::size_t index>
-struct std::tuple_element<index, hippocrypt::Error> {
-  using type = std::conditional_t<index == 0, hippocrypt::Errc, std::string>;
-};
 
 #define HIPPOCRYPT_CONCAT_INNER(a, b) a##b
 #define HIPPOCRYPT_CONCAT(a, b) HIPPOCRYPT_CONCAT_INNER(a, b)

@@ -24,22 +24,5 @@ TEST(ErrorReasonTest, IsFoundByItsName) {
   EXPECT_EQ(error_reason_named("of_a_later_release"), ErrorReason::none);
 }
 
-TEST(ErrorReasonTest, ProgramsThatKnowOnlyCodeAndDetailStillCompile) {
-  Error error{.code = Errc::io, .detail = "a"};
-  EXPECT_EQ(error.reason, ErrorReason::none);
-  auto& [code, detail] = error;
-  code = Errc::deadline;
-  detail += "b";
-  const auto& [seen_code, seen_detail] = error;
-  EXPECT_EQ(seen_code, Errc::deadline);
-  EXPECT_EQ(seen_detail, "ab");
-  const auto [copied_code, copied_detail] = error;
-  EXPECT_EQ(copied_code, Errc::deadline);
-  EXPECT_EQ(copied_detail, "ab");
-  auto [moved_code, moved_detail] = Error{Errc::io, "c"};
-  EXPECT_EQ(moved_code, Errc::io);
-  EXPECT_EQ(moved_detail, "c");
-}
-
 }  // namespace
 }  // namespace hippocrypt
