@@ -78,6 +78,8 @@ LAYERS: dict[str, list[str]] = {
                           "privacy/accounting/collusion.hpp", "privacy/statement/figures.hpp",
                           "privacy/ledger/dp_sgd_choices.hpp", "privacy/statement/clauses.hpp",
                           "privacy/statement/spending.hpp"],
+    "federation/common/parts": ["base", *MODEL_MATH, "task/config", "federation/common",
+                                "task/notes/synth/assertion_notes.hpp"],
     "federation/evaluation": ["base", "task/config", "federation/common",
                               "privacy/statement/spending.hpp"],
     "federation/report": ["base", "federation/common", "federation/secagg/common/signatures.hpp",

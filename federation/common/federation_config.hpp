@@ -332,6 +332,12 @@ struct FederationConfig {
   std::uint64_t token_bound() const {
     return has_head() ? head.tokens : training.max_hospital_tokens;
   }
+  const char* token_bound_key() const {
+    return has_head() ? "head.tokens" : "training.max_hospital_tokens";
+  }
+  void set_token_bound(std::uint64_t tokens) {
+    (has_head() ? head.tokens : training.max_hospital_tokens) = tokens;
+  }
   /// Returns the bound on the patients or notes from which a hospital samples a batch, or 0.
   std::uint64_t sampled_units() const {
     return training.notes > 0 ? training.notes : privacy.patients;

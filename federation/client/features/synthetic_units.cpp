@@ -15,15 +15,6 @@ constexpr double synthetic_share = 0.5, most_synthetic_patients = 560;
 
 }  // namespace
 
-std::vector<std::string> synthetic_assertions_of(const FederationConfig& config) {
-  std::vector<std::string> taught;
-  if (config.task.tagging != task::Tagging::mentions || config.head.rounds == 0) return taught;
-  for (const std::string& assertion : config.task.assertions) {
-    if (std::ranges::count(notes::synthetic_assertions, assertion) > 0) taught.push_back(assertion);
-  }
-  return taught;
-}
-
 Result<std::vector<TokenSequence>> synthetic_units(const FederationConfig& config,
                                                    const TextCodec& codec,
                                                    const model::ModelConfig& shape) {

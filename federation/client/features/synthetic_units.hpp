@@ -3,13 +3,10 @@
 #pragma once
 
 #include "federation/client/data/hospital_data.hpp"
-#include "federation/common/federation_config.hpp"
+#include "federation/common/parts/head_part.hpp"
 #include "model/core/config.hpp"
 
 namespace hippocrypt::federation {
-
-/// Returns the assertions of the task that they teach.
-std::vector<std::string> synthetic_assertions_of(const FederationConfig& config);
 
 /// Returns the notes' windows, each of which is a unit. Errors: the tokenizer's.
 Result<std::vector<TokenSequence>> synthetic_units(const FederationConfig& config,
