@@ -243,6 +243,16 @@ TEST_F(FeatureStoreTest, RarelySampledPatientsWaitUnlessARoundCouldBeLate) {
   EXPECT_TRUE(std::filesystem::exists(file()));
 }
 
+TEST_F(FeatureStoreTest, PatientsMayWaitInARunWithoutHeldOutNotes) {
+  heldout_.clear();
+  const auto eager = values(7);
+  config_.privacy.sampling_rate = 0.01;
+  config_.hospitals.resize(3);
+  const auto store = open().value();
+  ASSERT_TRUE(store->fetch(std::vector<std::size_t>{2, 7}));
+  EXPECT_EQ(values(*store, 7), eager);
+}
+
 TEST_F(FeatureStoreTest, TheServerSeesPublicBoundsOnlyAndEachMicroBatchOnce) {
   use_server();
   set_units(32, 31);

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "base/byte_reader.hpp"
 #include "base/matrix_copy.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -22,17 +22,6 @@ void write_padding_states(MatrixView to) {
   for (std::size_t r = 0; r < to.rows(); ++r) {
     std::ranges::fill(to.row(r), r % 2 == 0 ? 1.0F : -1.0F);
   }
-}
-
-SecretBytes secret_of_sequences(Sha256& hash, const HiddenStates::Sequences& sequences) {
-  for (const TokenSequence* sequence : sequences) {
-    hash.add_field(sequence->identity).add_field(raw_bytes(sequence->tokens));
-  }
-  Hash256 digest = hash.finish();
-  SecretBytes secret(digest.size());
-  std::copy(digest.begin(), digest.end(), secret.reveal().begin());
-  secure_wipe(digest.data(), digest.size());
-  return secret;
 }
 
 std::vector<HiddenStates::Sequences> group_into_passes(const HiddenStates::Sequences& sequences,
@@ -63,8 +52,9 @@ std::size_t hidden_state_passes(const FederationConfig& config) {
 }
 
 std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
-  if (config.encryption.engine.is_external() || config.uses_features()) return 0;
-  if (config.adapter.is_activated()) return config.adapter.first_block(shape->blocks);
+  const Stage first = Parts{config}.stages().front();
+  if (config.encryption.engine.is_external() || !first.passes_model()) return 0;
+  if (first.skips_inputs) return config.adapter.first_block(shape->blocks);
   const StateKeeping keeping = config.training.hidden_states;
   const bool is_watched = config.encryption.uses_server();
   if (keeping == StateKeeping::recompute || config.dp_forward) return 0;
@@ -81,27 +71,22 @@ bool steps_ask_server(const FederationConfig& config, const model::ModelConfig& 
   return config.encryption.blocks_at_server(shape->blocks) > skipped_blocks(config, shape);
 }
 
-HiddenStates::HiddenStates(const Source& source, std::unique_ptr<SealedFile> file)
+HiddenStates::HiddenStates(const Source& source, CacheFile file)
     : file_{std::move(file)},
       block_{source.block},
       width_{source.width},
-      prefix_tokens_{source.prefix_tokens} {
-  HIPPOCRYPT_CHECK(!source.sequences.empty());
-  for (const TokenSequence* sequence : source.sequences) {
-    index_.emplace(sequence->identity, records_.size());
-    records_.push_back({end_, sequence->size()});
-    end_ += width_ * sequence->size() * sizeof(float) + SealedFile::tag_bytes;
-  }
+      sequences_{source.sequences.size()} {
+  HIPPOCRYPT_CHECK(sequences_ > 0);
+  for (std::size_t i = 0; i < sequences_; ++i) records_.emplace(source.sequences[i]->identity, i);
 }
 
 Result<HiddenStates> HiddenStates::open(const Source& source) {
-  HIPPOCRYPT_TRY(auto file, SealedFile::open(source.file, secret_of(source).reveal()));
-  HiddenStates states{source, std::move(file)};
-  HIPPOCRYPT_TRY_VOID(states.prefix());
-  for (const Record& record : states.records_) {
-    HIPPOCRYPT_TRY_VOID(states.read(record, Matrix{}.view()));
-  }
-  return states;
+  HIPPOCRYPT_TRY(CacheFile file, CacheFile::open(source.file, secret_of(source)));
+  const std::size_t token_bytes = source.width * sizeof(float);
+  for (const TokenSequence* sequence : source.sequences)
+    HIPPOCRYPT_TRY_VOID(file.verify_next(sequence->size() * token_bytes));
+  HIPPOCRYPT_TRY_VOID(file.verify_next(source.prefix_tokens * token_bytes));
+  return HiddenStates{source, std::move(file)};
 }
 
 Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& work) {
@@ -114,10 +99,8 @@ Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& wor
       HIPPOCRYPT_TRY_VOID(all.append(dense_copy(states.view().columns(at, sequence->size()))));
       at += sequence->size();
     }
-    // Dummies are written too, or the pause after a pass would show how many there were.
-    HIPPOCRYPT_TRY(const auto waste, SealedFile::temporary(source.file.parent_path()));
     Matrix dummies = dense_copy(states.view().columns(at, states.cols() - at));
-    HIPPOCRYPT_TRY_VOID(waste->append(std::as_writable_bytes(dummies.values())));
+    HIPPOCRYPT_TRY_VOID(write_and_drop(source.file.parent_path(), dummies.values()));
   }
   // Only this record, which may be empty, completes the file. A server that breaks off earlier sees
   // all passes again, and so does not learn where the notes ended.
@@ -126,33 +109,19 @@ Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& wor
 }
 
 Result<HiddenStates> HiddenStates::create(const Source& source) {
-  HIPPOCRYPT_TRY(auto file, SealedFile::create(source.file, secret_of(source).reveal()));
+  HIPPOCRYPT_TRY(CacheFile file, CacheFile::create(source.file, secret_of(source)));
   return HiddenStates{source, std::move(file)};
 }
 
-Status HiddenStates::append(Matrix states) {
-  HIPPOCRYPT_TRY_VOID(file_->append(std::as_writable_bytes(states.values())));
-  return {};
+Result<Matrix> HiddenStates::read(std::size_t record) const {
+  Matrix states = Matrix::for_overwrite(width_, file_.bytes_of(record) / (width_ * sizeof(float)));
+  HIPPOCRYPT_TRY_VOID(file_.read(record, states.values()));
+  return states;
 }
 
 Result<Matrix> HiddenStates::sequence(std::size_t index, std::size_t tokens) const {
-  HIPPOCRYPT_CHECK(tokens <= records_.at(index).tokens);
-  Matrix states = Matrix::for_overwrite(width_, tokens);
-  HIPPOCRYPT_TRY_VOID(read(records_[index], states.view()));
-  return states;
-}
-
-Status HiddenStates::read(const Record& record, MatrixView to) const {
-  Matrix states = Matrix::for_overwrite(width_, record.tokens);
-  HIPPOCRYPT_TRY_VOID(file_->read(record.place, std::as_writable_bytes(states.values())));
-  copy_leading(states, to);
-  return {};
-}
-
-Result<Matrix> HiddenStates::prefix() const {
-  Matrix states{width_, prefix_tokens_};
-  HIPPOCRYPT_TRY_VOID(file_->read(end_, std::as_writable_bytes(states.values())));
-  return states;
+  HIPPOCRYPT_TRY(const Matrix states, read(index));
+  return dense_copy(states.view().columns(0, tokens));
 }
 
 Status HiddenStates::fill(model::Batch& batch, const Sequences& sequences) {
@@ -160,16 +129,15 @@ Status HiddenStates::fill(model::Batch& batch, const Sequences& sequences) {
   batch.inputs = Matrix::for_overwrite(width_, batch.tokens.size());
   std::size_t at = 0;
   for (const TokenSequence* sequence : sequences) {
-    const Record& record = records_[index_.at(sequence->identity)];
-    HIPPOCRYPT_TRY_VOID(read(record, batch.inputs.view().columns(at, record.tokens)));
-    at += record.tokens;
+    HIPPOCRYPT_TRY(const Matrix states, read(records_.at(sequence->identity)));
+    copy_leading(states, batch.inputs.view().columns(at, states.cols()));
+    at += states.cols();
   }
   write_padding_states(batch.inputs.view().columns(at, batch.tokens.size() - at));
   // Records are read and thrown away, so that padding takes as long as notes do.
   while (at < batch.tokens.size()) {
-    const Record& record = records_[next_dummy_++ % records_.size()];
-    HIPPOCRYPT_TRY_VOID(read(record, Matrix{}.view()));
-    at += record.tokens;
+    HIPPOCRYPT_TRY(const Matrix states, read(next_dummy_++ % sequences_));
+    at += states.cols();
   }
   return {};
 }

@@ -1,16 +1,13 @@
 #pragma once
 // The blocks below the adapter never change, so a hospital takes its notes through them once and
-// keeps the result on disk. The file's key follows from the notes: without all of them it cannot be
-// read, and other notes make a new file.
+// keeps the result on disk. The file has a record for each sequence, and then one for the examples.
 
 #include <filesystem>
 #include <functional>
 #include <map>
-#include <memory>
 #include <vector>
 
-#include "base/sealed_file.hpp"
-#include "federation/client/data/hospital_data.hpp"
+#include "federation/client/backend/cache_file.hpp"
 
 namespace hippocrypt::federation {
 
@@ -45,8 +42,7 @@ class HiddenStates {
     Matrix prefix = {};  ///< has the states of those examples
   };
 
-  /// Reads the whole file once, so that damage does not show later with one patient's lot. Errors:
-  /// io (it is missing, incomplete, damaged, or of other notes).
+  /// Errors: io (the file is missing, incomplete, damaged, or of other notes).
   static Result<HiddenStates> open(const Source& source);
   /// Errors: io, those of work.pass.
   static Result<HiddenStates> compute(const Source& source, const Work& work);
@@ -55,7 +51,7 @@ class HiddenStates {
   static Result<HiddenStates> create(const Source& source);
   /// Adds the states of the next sequence. After the last come those of the examples, which may be
   /// empty and complete the file. Errors: io.
-  Status append(Matrix states);
+  Status append(Matrix states) { return file_.append(states.values()); }
   /// Returns the states of the first tokens of one of the source's sequences. Errors: io.
   Result<Matrix> sequence(std::size_t index, std::size_t tokens) const;
 
@@ -63,29 +59,20 @@ class HiddenStates {
   /// source's. The dummies behind them get a fixed public state. Errors: io.
   Status fill(model::Batch& batch, const Sequences& sequences);
   /// Returns the states of the examples (width, prefix_tokens). Errors: io.
-  Result<Matrix> prefix() const;
+  Result<Matrix> prefix() const { return read(sequences_); }
 
  private:
-  struct Record {
-    std::uint64_t place;
-    std::size_t tokens;
-  };
-  HiddenStates(const Source& source, std::unique_ptr<SealedFile> file);
-  Status read(const Record& record, MatrixView to) const;
+  HiddenStates(const Source& source, CacheFile file);
+  Result<Matrix> read(std::size_t record) const;
 
-  std::unique_ptr<SealedFile> file_;
-  std::size_t block_, width_, prefix_tokens_;
-  std::vector<Record> records_;
-  std::map<Hash256, std::size_t> index_;  ///< by the sequence's identity
-  std::uint64_t end_ = SealedFile::first_record;
+  CacheFile file_;
+  std::size_t block_, width_, sequences_;
+  std::map<Hash256, std::size_t> records_;  ///< by the sequence's identity
   std::size_t next_dummy_ = 0;
 };
 
 /// Gives every column the same public state. Its values have the size of real ones.
 void write_padding_states(MatrixView to);
-
-/// Adds the sequences to `hash`, and returns the key of a file that cannot be read without them.
-SecretBytes secret_of_sequences(Sha256& hash, const HiddenStates::Sequences& sequences);
 
 /// Groups the sequences in order, and adds empty groups up to `constant_passes`, unless that is 0.
 std::vector<HiddenStates::Sequences> group_into_passes(const HiddenStates::Sequences& sequences,

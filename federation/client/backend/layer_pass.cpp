@@ -137,12 +137,11 @@ class LayerPass {
   /// The padding is written too, or the pauses between tiles would show where it begins.
   Status write_padding(Matrix states) {
     if (!waste_ || wasted_tokens_ >= in_.config.encryption.tile_tokens) {
-      HIPPOCRYPT_TRY(waste_, SealedFile::temporary(source_.file.parent_path()));
+      HIPPOCRYPT_TRY(waste_, CacheFile::temporary(source_.file.parent_path()));
       wasted_tokens_ = 0;
     }
     wasted_tokens_ += states.cols();
-    HIPPOCRYPT_TRY_VOID(waste_->append(std::as_writable_bytes(states.values())));
-    return {};
+    return waste_->append(states.values());
   }
 
   Status through_layer(HiddenStates& output, WorkMeter& meter) {
@@ -175,7 +174,7 @@ class LayerPass {
   std::size_t layer_ = 0;
   std::unique_ptr<HiddenStates> input_;  // It is null at the first layer.
   std::future<void> closing_;
-  std::unique_ptr<SealedFile> waste_;
+  std::optional<CacheFile> waste_;
   std::size_t wasted_tokens_ = 0;
 };
 

@@ -38,7 +38,7 @@ class AnswerFeatures final : public SealedRows {
 
  private:
   AnswerFeatures(FeatureSource from, const Hash256& identity, std::size_t width)
-      : SealedRows{std::move(from), identity, width, 0} {}
+      : SealedRows{std::move(from), identity, width} {}
   Result<PackedRows> encode(const FeatureWindows& windows, std::size_t capacity) override;
   Status compute_prefix();
 

@@ -42,8 +42,7 @@ class ZeroFeatures final : public FeatureStore {
 class SealedFeatures final : public FeatureStore, public SealedRows {
  public:
   SealedFeatures(FeatureSource from, const Hash256& identity, std::size_t hidden)
-      : SealedRows{std::move(from), identity, hidden,
-                   2 * ((hidden + 1) * (hidden + 1) * sizeof(float) + SealedFile::tag_bytes)},
+      : SealedRows{std::move(from), identity, hidden},
         head_{task::make_head(source().config.task)},
         hidden_{hidden} {}
 
@@ -97,21 +96,21 @@ class SealedFeatures final : public FeatureStore, public SealedRows {
            config.rounds.deadline_s / 4;
   }
 
-  bool read_header(RecordCursor& cursor) override {
+  Status read_header(CacheFile& file) override {
     Whitening found{{hidden_ + 1, hidden_ + 1}, {hidden_ + 1, hidden_ + 1}};
-    if (!cursor.read(found.matrix.values()) || !cursor.read(found.inverse.values())) return false;
+    HIPPOCRYPT_TRY_VOID(file.read_next(found.matrix.values()));
+    HIPPOCRYPT_TRY_VOID(file.read_next(found.inverse.values()));
     whitening_ = std::make_shared<const Whitening>(std::move(found));
-    return true;
+    return {};
   }
 
-  Status write_header(RecordCursor& earlier, SealedFile& file) override {
-    if (!read_header(earlier)) {
+  Status write_header(CacheFile& file) override {
+    if (!whitening_) {
       HIPPOCRYPT_TRY(whitening_, whitening_for(source(), origin()));
     }
     Whitening copy = *whitening_;
-    HIPPOCRYPT_TRY_VOID(file.append(std::as_writable_bytes(copy.matrix.values())));
-    HIPPOCRYPT_TRY_VOID(file.append(std::as_writable_bytes(copy.inverse.values())));
-    return {};
+    HIPPOCRYPT_TRY_VOID(file.append(copy.matrix.values()));
+    return file.append(copy.inverse.values());
   }
 
   std::unique_ptr<const task::Head> head_;

@@ -17,8 +17,7 @@ constexpr std::size_t feature_tokens_per_thread = 2048;
 
 }  // namespace
 
-SealedRows::SealedRows(FeatureSource source, const Hash256& origin, std::size_t width,
-                       std::uint64_t header_bytes)
+SealedRows::SealedRows(FeatureSource source, const Hash256& origin, std::size_t width)
     : source_{std::move(source)},
       width_{width},
       lora_{lora_update_hash(source_.adapter)},
@@ -27,7 +26,6 @@ SealedRows::SealedRows(FeatureSource source, const Hash256& origin, std::size_t 
                        ? feature_pass_tokens(source_.config)
                        : std::max<std::size_t>(source_.config.training.max_note_tokens,
                                                feature_tokens_per_thread * source_.threads)},
-      end_{SealedFile::first_record + header_bytes},
       entries_(source_.units.size() + 1) {}
 
 Status SealedRows::start(const std::string& what, const Watcher& watcher) {
@@ -42,67 +40,70 @@ Status SealedRows::find_or_compute(const std::string& what, const Watcher& watch
   HIPPOCRYPT_TRY(const bool waits, waits_for_sampling());
   std::vector<std::size_t> wanted(waits ? 1 : entries_.size());
   std::iota(wanted.begin(), wanted.end(), entries_.size() - wanted.size());
-  const FeatureWindows windows = assign_places(wanted);
+  const FeatureWindows windows = windows_of_all(wanted);
   const auto passes =
       group_into_passes(windows, pass_tokens_, is_padded() ? feature_passes(source_.config) : 0);
   const std::filesystem::path path = source_.folder / features_name;
   const SecretBytes secret = secret_for(windows);
   const bool is_kept = !waits && !source_.folder.empty();
-  if (is_kept) {
-    if (auto found = SealedFile::open(path, secret.reveal())) file_ = std::move(*found);
-  }
-  const bool is_found = holds_all(passes);
+  Result<CacheFile> earlier = is_kept ? CacheFile::open(path, secret) : Error{Errc::io, {}};
+  const bool has_header = earlier && read_header(*earlier);
+  const std::size_t header = has_header ? earlier->records() : 0;
+  const std::size_t intact = has_header ? verify_passes(*earlier, passes) : 0;
+  const bool is_found = intact == passes.size();
   watcher.note(
       Notice::info("features", fmt::format("{} {}{}", is_found ? "reusing" : "computing", what,
                                            waits ? " when a patient is first sampled" : "")));
-  if (is_found) return load(wanted);
-  // The earlier file is copied, since appending to a torn record would use its nonce twice.
-  const std::unique_ptr<SealedFile> partial = std::move(file_);
-  HIPPOCRYPT_TRY(file_, is_kept ? SealedFile::create(path, secret.reveal()) : temporary_file());
-  RecordCursor earlier{partial.get()};
-  HIPPOCRYPT_TRY_VOID(write_header(earlier, *file_));
-  HIPPOCRYPT_TRY_VOID(write_passes(passes, windows, earlier, watcher));
-  return load(wanted);
+  if (is_found) {
+    file_ = std::make_unique<CacheFile>(std::move(*earlier));
+    return load(wanted, header);
+  }
+  HIPPOCRYPT_TRY(CacheFile file, is_kept ? CacheFile::create(path, secret)
+                                         : CacheFile::temporary(scratch_folder()));
+  file_ = std::make_unique<CacheFile>(std::move(file));
+  HIPPOCRYPT_TRY_VOID(write_header(*file_));
+  const std::size_t first = file_->records();
+  for (const FeatureWindows& pass : std::span{passes}.first(intact)) {
+    HIPPOCRYPT_TRY(PackedRows rows, read_windows(*earlier, file_->records(), pass));
+    HIPPOCRYPT_TRY_VOID(append(pass, rows));
+  }
+  HIPPOCRYPT_TRY_VOID(write_passes(passes, intact, windows, watcher));
+  return load(wanted, first);
 }
 
 Result<PackedRows> SealedRows::stored_rows(std::size_t entry) const {
-  const PackedRows& loaded = entries_.at(entry).rows;
-  if (loaded.empty()) return read_entry(entry);
-  return loaded;
+  const Entry& stored = entries_.at(entry);
+  if (!stored.rows.empty()) return stored.rows;
+  HIPPOCRYPT_CHECK(stored.record.has_value(), "a unit's features were not fetched");
+  return read_windows(*file_, *stored.record, windows_of_all({&entry, 1}));
 }
 
 Status SealedRows::fetch(std::span<const std::size_t> units) {
-  HIPPOCRYPT_TRY_VOID(failure_);
   std::vector<std::size_t> group;
   std::size_t tokens = 0;
   for (std::size_t i = 0; i < units.size(); ++i) {
-    if (entries_.at(units[i]).place == 0) {
+    if (!entries_.at(units[i]).record) {
       group.push_back(units[i]);
       tokens += source_.units[units[i]].token_count();
     }
     if (group.empty() || (tokens < 4 * pass_tokens_ && i + 1 < units.size())) continue;
-    failure_ = write_passes(group_into_passes(assign_places(group), pass_tokens_, 0), {}, {}, {});
-    HIPPOCRYPT_TRY_VOID(failure_);
-    HIPPOCRYPT_TRY_VOID(load(std::exchange(group, {})));
+    const std::size_t first = file_->records();
+    const auto passes = group_into_passes(windows_of_all(group), pass_tokens_, 0);
+    HIPPOCRYPT_TRY_VOID(write_passes(passes, 0, {}, {}));
+    HIPPOCRYPT_TRY_VOID(load(std::exchange(group, {}), first));
     tokens = 0;
   }
   return {};
 }
 
-Result<std::unique_ptr<SealedFile>> SealedRows::temporary_file() const {
-  std::error_code ignored;  // Making the file fails too, and says why.
-  return SealedFile::temporary(
-      source_.folder.empty() ? std::filesystem::temp_directory_path(ignored) : source_.folder);
+std::filesystem::path SealedRows::scratch_folder() const {
+  std::error_code ignored;  // Making a file there fails too, and says why.
+  return source_.folder.empty() ? std::filesystem::temp_directory_path(ignored) : source_.folder;
 }
 
-FeatureWindows SealedRows::assign_places(std::span<const std::size_t> entries) {
+FeatureWindows SealedRows::windows_of_all(std::span<const std::size_t> entries) const {
   FeatureWindows windows;
-  for (const std::size_t entry : entries) {
-    entries_[entry].place = end_;
-    add_windows(windows, windows_of(entry));
-    for (const TokenSequence& window : windows_of(entry))
-      end_ += bytes_in(window) + SealedFile::tag_bytes;
-  }
+  for (const std::size_t entry : entries) add_windows(windows, windows_of(entry));
   return windows;
 }
 
@@ -118,32 +119,25 @@ SecretBytes SealedRows::secret_for(const FeatureWindows& windows) const {
   return secret_of_sequences(hash, windows);
 }
 
-std::optional<PackedRows> SealedRows::read_windows(RecordCursor& cursor,
-                                                   const FeatureWindows& windows) const {
+Result<PackedRows> SealedRows::read_windows(const CacheFile& file, std::size_t record,
+                                            const FeatureWindows& windows) const {
   PackedRows rows;
-  if (windows.empty() && !cursor.read(std::span{rows})) return std::nullopt;
   for (const TokenSequence* window : windows) {
     rows.resize(rows.size() + values_in(*window));
-    if (!cursor.read(std::span{rows}.last(values_in(*window)))) return std::nullopt;
+    HIPPOCRYPT_TRY_VOID(file.read(record++, std::span{rows}.last(values_in(*window))));
   }
   return rows;
 }
 
-Result<PackedRows> SealedRows::read_entry(std::size_t entry) const {
-  HIPPOCRYPT_CHECK(entries_[entry].place != 0, "a unit's features were not fetched");
-  FeatureWindows windows;
-  add_windows(windows, windows_of(entry));
-  if (windows.empty()) return PackedRows{};
-  RecordCursor cursor{file_.get(), entries_[entry].place};
-  if (auto rows = read_windows(cursor, windows)) return std::move(*rows);
-  return cursor.status.error();
-}
-
-bool SealedRows::holds_all(const std::vector<FeatureWindows>& passes) {
-  RecordCursor cursor{file_.get()};
-  return read_header(cursor) && std::ranges::all_of(passes, [&](const FeatureWindows& pass) {
-           return read_windows(cursor, pass).has_value();
-         });
+std::size_t SealedRows::verify_passes(CacheFile& file,
+                                      std::span<const FeatureWindows> passes) const {
+  for (std::size_t p = 0; p < passes.size(); ++p) {
+    if (passes[p].empty() && !file.verify_next(0)) return p;
+    for (const TokenSequence* window : passes[p]) {
+      if (!file.verify_next(bytes_in(*window))) return p;
+    }
+  }
+  return passes.size();
 }
 
 Result<PackedRows> SealedRows::compute(FeatureWindows pass, const FeatureWindows& padding) {
@@ -164,30 +158,21 @@ Result<PackedRows> SealedRows::compute(FeatureWindows pass, const FeatureWindows
 }
 
 Status SealedRows::append(const FeatureWindows& pass, std::span<std::uint16_t> rows) {
-  if (pass.empty()) HIPPOCRYPT_TRY_VOID(file_->append({}));
+  if (pass.empty()) HIPPOCRYPT_TRY_VOID(file_->append_empty());
   for (const TokenSequence* window : pass) {
-    HIPPOCRYPT_TRY_VOID(file_->append(std::as_writable_bytes(rows.first(values_in(*window)))));
+    HIPPOCRYPT_TRY_VOID(file_->append(rows.first(values_in(*window))));
     rows = rows.subspan(values_in(*window));
   }
-  if (!is_padded()) return {};
-  // Padding is written too, or the pause after a micro-batch would show its share.
-  HIPPOCRYPT_TRY(const auto waste, temporary_file());
-  HIPPOCRYPT_TRY_VOID(waste->append(std::as_writable_bytes(rows)));
-  return {};
+  return is_padded() ? write_and_drop(scratch_folder(), rows) : Status{};
 }
 
-Status SealedRows::write_passes(const std::vector<FeatureWindows>& passes,
-                                const FeatureWindows& padding, RecordCursor earlier,
-                                const Watcher& watcher) {
+Status SealedRows::write_passes(std::span<const FeatureWindows> passes, std::size_t first,
+                                const FeatureWindows& padding, const Watcher& watcher) {
   const auto report = [&](std::size_t done, std::size_t tokens) {
     if (watcher.on_work) watcher.on_work({WorkKind::features, 0, 0, done, passes.size(), tokens});
   };
   report(0, 0);
-  for (std::size_t p = 0; p < passes.size(); ++p) {
-    if (auto kept = read_windows(earlier, passes[p])) {
-      HIPPOCRYPT_TRY_VOID(append(passes[p], *kept));
-      continue;
-    }
+  for (std::size_t p = first; p < passes.size(); ++p) {
     if (watcher.is_stopped()) return Error{Errc::cancelled, "stopped by the user"};
     HIPPOCRYPT_TRY(PackedRows rows, compute(passes[p], padding));
     HIPPOCRYPT_TRY_VOID(append(passes[p], rows));
@@ -198,11 +183,13 @@ Status SealedRows::write_passes(const std::vector<FeatureWindows>& passes,
   return {};
 }
 
-Status SealedRows::load(const std::vector<std::size_t>& entries) {
+Status SealedRows::load(std::span<const std::size_t> entries, std::size_t record) {
   for (const std::size_t entry : entries) {
+    entries_[entry].record = record;
+    record += windows_of(entry).size();
     for (const TokenSequence& window : windows_of(entry)) computed_bytes_ += bytes_in(window);
-    if (computed_bytes_ > feature_memory_limit(source_.config)) break;
-    HIPPOCRYPT_TRY(entries_[entry].rows, read_entry(entry));
+    if (computed_bytes_ > feature_memory_limit(source_.config)) continue;
+    HIPPOCRYPT_TRY(entries_[entry].rows, stored_rows(entry));
     entries_[entry].rows.shrink_to_fit();
   }
   return {};

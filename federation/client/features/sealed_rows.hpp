@@ -1,29 +1,13 @@
 #pragma once
-// Computes the rows of a hospital's windows once, and keeps them in a file. It is sealed under a
-// key that is derived from the notes, the model and the adapter, so a stale one cannot be read. Its
-// records are a subclass's header, the rows of each window, and an empty one for each micro-batch
-// that holds only padding.
+// Computes the rows of a hospital's windows once, and keeps them in a cache file. Its records are a
+// subclass's header, the rows of each window, and an empty one for each micro-batch that holds only
+// padding.
 
-#include "base/sealed_file.hpp"
+#include "federation/client/backend/cache_file.hpp"
 #include "federation/client/features/feature_encoder.hpp"
 #include "federation/client/features/packed_rows.hpp"
 
 namespace hippocrypt::federation {
-
-/// Reads records in order, and gives up for good at the first that is missing or damaged.
-struct RecordCursor {
-  const SealedFile* file = nullptr;
-  std::uint64_t place = SealedFile::first_record;
-  Status status = {};
-
-  template <class T>
-  bool read(std::span<T> values) {
-    if (file == nullptr || !status) return false;
-    status = file->read(place, std::as_writable_bytes(values));
-    place += values.size_bytes() + SealedFile::tag_bytes;
-    return static_cast<bool>(status);
-  }
-};
 
 class SealedRows {
  public:
@@ -44,9 +28,8 @@ class SealedRows {
   }
 
  protected:
-  /// A row has `width` values, and the header takes `header_bytes` of the file.
-  SealedRows(FeatureSource source, const Hash256& origin, std::size_t width,
-             std::uint64_t header_bytes);
+  /// A row has `width` values.
+  SealedRows(FeatureSource source, const Hash256& origin, std::size_t width);
 
   const FeatureSource& source() const { return source_; }
   const Hash256& origin() const { return origin_; }
@@ -55,17 +38,17 @@ class SealedRows {
 
  private:
   struct Entry {
-    std::uint64_t place = 0;  ///< of its first record; 0: it has not been computed
-    PackedRows rows = {};     ///< empty: they are only on disk
+    std::optional<std::size_t> record = {};  ///< of its first window, once it is computed
+    PackedRows rows = {};                    ///< empty: they are only on disk
   };
 
   /// Returns the rows of one window after another. A blind server sees `capacity` tokens.
   virtual Result<PackedRows> encode(const FeatureWindows& windows, std::size_t capacity) = 0;
   /// Returns whether units may be left until they are first sampled.
   virtual Result<bool> waits_for_sampling() const { return false; }
-  virtual bool read_header(RecordCursor&) { return true; }
-  /// Appends the header, which it takes from an earlier file if that has one.
-  virtual Status write_header(RecordCursor& /*earlier*/, SealedFile&) { return {}; }
+  virtual Status read_header(CacheFile&) { return {}; }
+  /// Appends the header that it has read, or else a new one.
+  virtual Status write_header(CacheFile&) { return {}; }
 
   bool is_padded() const { return source_.config.encryption.uses_server(); }
   std::size_t values_in(const TokenSequence& window) const { return window.rows.size() * width_; }
@@ -73,32 +56,32 @@ class SealedRows {
     return values_in(window) * sizeof(PackedRows::value_type);
   }
   Status find_or_compute(const std::string& what, const Watcher& watcher);
-  Result<std::unique_ptr<SealedFile>> temporary_file() const;
-  /// Returns the windows of these entries, which must be appended to the file next.
-  FeatureWindows assign_places(std::span<const std::size_t> entries);
+  std::filesystem::path scratch_folder() const;
+  FeatureWindows windows_of_all(std::span<const std::size_t> entries) const;
   SecretBytes secret_for(const FeatureWindows& windows) const;
-  std::optional<PackedRows> read_windows(RecordCursor& cursor, const FeatureWindows& windows) const;
-  Result<PackedRows> read_entry(std::size_t entry) const;
-  /// Reads the whole file, so that damage does not show later with one patient's batch.
-  bool holds_all(const std::vector<FeatureWindows>& passes);
+  Result<PackedRows> read_windows(const CacheFile& file, std::size_t record,
+                                  const FeatureWindows& windows) const;
+  /// Returns how many of the leading passes are intact.
+  std::size_t verify_passes(CacheFile& file, std::span<const FeatureWindows> passes) const;
   /// Pads with other windows of the hospital, so that padding takes as long as notes do. Their rows
   /// follow those of `pass`.
   Result<PackedRows> compute(FeatureWindows pass, const FeatureWindows& padding);
   Status append(const FeatureWindows& pass, std::span<std::uint16_t> rows);
-  Status write_passes(const std::vector<FeatureWindows>& passes, const FeatureWindows& padding,
-                      RecordCursor earlier, const Watcher& watcher);
-  /// Keeps as many of these entries in memory as the limit allows.
-  Status load(const std::vector<std::size_t>& entries);
+  /// Computes and appends the passes from `first` on.
+  Status write_passes(std::span<const FeatureWindows> passes, std::size_t first,
+                      const FeatureWindows& padding, const Watcher& watcher);
+  /// Records that the windows of these entries begin at `record`, and keeps as many of them in
+  /// memory as the limit allows.
+  Status load(std::span<const std::size_t> entries, std::size_t record);
 
   FeatureSource source_;
   std::size_t width_;
   Hash256 lora_, origin_;
   std::size_t pass_tokens_;
-  std::uint64_t end_, computed_bytes_ = 0;
+  std::uint64_t computed_bytes_ = 0;
   std::vector<Entry> entries_;
-  std::unique_ptr<SealedFile> file_;
+  std::unique_ptr<CacheFile> file_;
   SeededSequence padding_choice_{1, "padding of the features"};
-  Status failure_;  ///< After a failed write, nothing more can be appended.
 };
 
 }  // namespace hippocrypt::federation

@@ -93,25 +93,24 @@ Status InputCache::compute_pass(const HiddenStates::Sequences& sequences, std::s
   const auto of_patients = std::span{inputs}.first(sequences.size());
   if (!local_.asks_server) return files_->write(sequences, of_patients);
   // Dummies are written too, or the pause after a pass would show how many there were.
-  HIPPOCRYPT_TRY(const auto waste, SealedFile::temporary(files_->folder()));
+  HIPPOCRYPT_TRY(CacheFile waste, CacheFile::temporary(files_->folder()));
   for (ComputedInput& dummy : std::span{inputs}.last(dummies.size()))
-    HIPPOCRYPT_TRY_VOID(append_input(*waste, dummy));
+    HIPPOCRYPT_TRY_VOID(append_input(waste, dummy));
   return files_->write(sequences, of_patients, number);
 }
 
 Status InputCache::prepare_dummy() {
-  HIPPOCRYPT_TRY(dummy_file_, SealedFile::temporary(files_->folder()));
+  HIPPOCRYPT_TRY(CacheFile file, CacheFile::temporary(files_->folder()));
   model::Int16Rows zeros{Matrix{shape_.rows, local_.longest_sequence()}};
-  HIPPOCRYPT_TRY_VOID(dummy_file_->append(zeros.bytes()));
+  HIPPOCRYPT_TRY_VOID(file.append(zeros.bytes()));
+  dummy_file_ = std::make_shared<const CacheFile>(std::move(file));
   return {};
 }
 
 /// A dummy reads from the disk too, so that it takes as long as a patient.
 SequenceInput InputCache::dummy_input(const TokenSequence& dummy) const {
-  const auto layer = [file = dummy_file_, rows = shape_.rows,
-                      longest = local_.longest_sequence()](std::size_t) {
-    return read_input_layer(*file, SealedFile::first_record, rows, longest);
-  };
+  const auto layer = [file = dummy_file_, rows = shape_.rows, longest = local_.longest_sequence()](
+                         std::size_t) { return read_input_layer(*file, 0, rows, longest); };
   Matrix states = Matrix::for_overwrite(shape_.state_rows, dummy.adapted_tokens());
   write_padding_states(states.view());
   return {{dummy.input_tokens, layer}, std::move(states)};

@@ -49,7 +49,7 @@ class InputCache {
   InputShape shape_;
   std::unique_ptr<InputFiles> files_;
   /// It exists once all inputs are stored, and has one layer of the longest input for all dummies.
-  std::shared_ptr<SealedFile> dummy_file_;
+  std::shared_ptr<const CacheFile> dummy_file_;
   std::atomic<bool> is_disk_full_ = false;
   bool has_warned_ = false;
 };

@@ -6,25 +6,6 @@
 namespace hippocrypt::federation {
 namespace {
 
-std::uint64_t sealed_bytes(std::uint64_t content) { return content + SealedFile::tag_bytes; }
-
-std::uint64_t first_input_place(std::size_t sequences) {
-  return SealedFile::first_record + sealed_bytes(sizeof(std::uint64_t)) +
-         sealed_bytes(sequences * sizeof(Hash256));
-}
-
-std::uint64_t state_record_bytes(const InputShape& shape, const TokenSequence& sequence) {
-  return sealed_bytes(shape.state_rows * sequence.adapted_tokens() * sizeof(float));
-}
-
-std::uint64_t layer_record_bytes(const InputShape& shape, const TokenSequence& sequence) {
-  return sealed_bytes(model::Int16Rows::bytes_for(shape.rows, sequence.input_tokens));
-}
-
-std::uint64_t input_record_bytes(const InputShape& shape, const TokenSequence& sequence) {
-  return state_record_bytes(shape, sequence) + shape.layers * layer_record_bytes(shape, sequence);
-}
-
 SecretBytes secret_of_inputs(const InputFiles::Source& source) {
   Sha256 hash;
   hash.add_field("hippocrypt inputs 1").add_field(source.model).add_u64(source.shape.first_layer);
@@ -32,31 +13,19 @@ SecretBytes secret_of_inputs(const InputFiles::Source& source) {
   return secret_of_sequences(hash, source.sequences);
 }
 
-Status write_inputs(SealedFile& file, const HiddenStates::Sequences& sequences,
-                    std::span<ComputedInput> inputs) {
-  std::uint64_t count = sequences.size();
-  HIPPOCRYPT_TRY_VOID(file.append(std::as_writable_bytes(std::span{&count, 1})));
-  std::vector<Hash256> identities;
-  for (const TokenSequence* sequence : sequences) identities.push_back(sequence->identity);
-  HIPPOCRYPT_TRY_VOID(file.append(std::as_writable_bytes(std::span{identities})));
-  for (ComputedInput& input : inputs) HIPPOCRYPT_TRY_VOID(append_input(file, input));
-  HIPPOCRYPT_TRY_VOID(file.append({}));
-  return {};
-}
-
 }  // namespace
 
-Status append_input(SealedFile& file, ComputedInput& input) {
-  HIPPOCRYPT_TRY_VOID(file.append(std::as_writable_bytes(input.answer_states.values())));
+Status append_input(CacheFile& file, ComputedInput& input) {
+  HIPPOCRYPT_TRY_VOID(file.append(input.answer_states.values()));
   for (model::Int16Rows& layer : input.layers) HIPPOCRYPT_TRY_VOID(file.append(layer.bytes()));
   input = {};
   return {};
 }
 
-Result<model::PastInput::Layer> read_input_layer(const SealedFile& file, std::uint64_t place,
+Result<model::PastInput::Layer> read_input_layer(const CacheFile& file, std::size_t record,
                                                  std::size_t rows, std::size_t tokens) {
   auto layer = std::make_shared<model::Int16Rows>(rows, tokens);
-  HIPPOCRYPT_TRY_VOID(file.read(place, layer->bytes()));
+  HIPPOCRYPT_TRY_VOID(file.read(record, layer->bytes()));
   return model::PastInput::Layer{std::move(layer)};
 }
 
@@ -92,35 +61,48 @@ std::filesystem::path InputFiles::path_of(std::size_t number) const {
 }
 
 Status InputFiles::check_file(std::size_t number) {
-  HIPPOCRYPT_TRY(const std::shared_ptr<const SealedFile> file,
-                 SealedFile::open(path_of(number), secret_.reveal()));
+  HIPPOCRYPT_TRY(CacheFile file, CacheFile::open(path_of(number), secret_));
   std::uint64_t count = 0;
-  HIPPOCRYPT_TRY_VOID(
-      file->read(SealedFile::first_record, std::as_writable_bytes(std::span{&count, 1})));
+  HIPPOCRYPT_TRY_VOID(file.read_next(std::span<std::uint64_t>{&count, 1}));
   std::vector<Hash256> identities(count);
-  HIPPOCRYPT_TRY_VOID(file->read(SealedFile::first_record + sealed_bytes(sizeof count),
-                                 std::as_writable_bytes(std::span{identities})));
-  HiddenStates::Sequences sequences;
-  std::uint64_t place = first_input_place(count);
+  HIPPOCRYPT_TRY_VOID(file.read_next(std::span{identities}));
+  Places places;
   for (const Hash256& identity : identities) {
-    const TokenSequence& sequence = *sequences.emplace_back(sequences_.at(identity));
-    HIPPOCRYPT_TRY(const SequenceInput input, read(file, place, sequence));
-    for (std::size_t i = 0; i < shape_.layers; ++i)
-      HIPPOCRYPT_TRY_VOID(input.past.layer(shape_.first_layer + i));
-    place += input_record_bytes(shape_, sequence);
+    const TokenSequence& sequence = *sequences_.at(identity);
+    HIPPOCRYPT_TRY_VOID(
+        file.verify_next(shape_.state_rows * sequence.adapted_tokens() * sizeof(float)));
+    for (std::size_t i = 0; i < shape_.layers; ++i) {
+      HIPPOCRYPT_TRY_VOID(
+          file.verify_next(model::Int16Rows::bytes_for(shape_.rows, sequence.input_tokens)));
+    }
+    places[identity] = {number, file.index_of_last(1 + shape_.layers)};
   }
-  HIPPOCRYPT_TRY_VOID(file->read(place, {}));
-  add_file(number, sequences);
+  HIPPOCRYPT_TRY_VOID(file.verify_next(0));
+  add_file(number, std::move(places));
   return {};
 }
 
-void InputFiles::add_file(std::size_t number, const HiddenStates::Sequences& sequences) {
-  const std::lock_guard guard{mutex_};
-  std::uint64_t place = first_input_place(sequences.size());
-  for (const TokenSequence* sequence : sequences) {
-    places_[sequence->identity] = {number, place};
-    place += input_record_bytes(shape_, *sequence);
+Status InputFiles::write_file(std::size_t number, const HiddenStates::Sequences& sequences,
+                              std::span<ComputedInput> inputs) {
+  HIPPOCRYPT_TRY(CacheFile file, CacheFile::create(path_of(number), secret_));
+  std::uint64_t count = sequences.size();
+  HIPPOCRYPT_TRY_VOID(file.append(std::span<std::uint64_t>{&count, 1}));
+  std::vector<Hash256> identities;
+  for (const TokenSequence* sequence : sequences) identities.push_back(sequence->identity);
+  HIPPOCRYPT_TRY_VOID(file.append(std::span{identities}));
+  Places places;
+  for (std::size_t i = 0; i < inputs.size(); ++i) {
+    HIPPOCRYPT_TRY_VOID(append_input(file, inputs[i]));
+    places[sequences[i]->identity] = {number, file.index_of_last(1 + shape_.layers)};
   }
+  HIPPOCRYPT_TRY_VOID(file.append_empty());
+  add_file(number, std::move(places));
+  return {};
+}
+
+void InputFiles::add_file(std::size_t number, Places places) {
+  const std::lock_guard guard{mutex_};
+  for (auto& [identity, place] : places) places_[identity] = std::move(place);
   files_.insert(number);
   next_file_ = std::max(next_file_, number + 1);
 }
@@ -130,31 +112,20 @@ bool InputFiles::has_file(std::size_t number) const {
   return files_.contains(number);
 }
 
-Result<SequenceInput> InputFiles::read(std::shared_ptr<const SealedFile> file, std::uint64_t begin,
-                                       const TokenSequence& sequence) const {
-  Matrix states = Matrix::for_overwrite(shape_.state_rows, sequence.adapted_tokens());
-  HIPPOCRYPT_TRY_VOID(file->read(begin, std::as_writable_bytes(states.values())));
-  const std::uint64_t first = begin + state_record_bytes(shape_, sequence);
-  const std::uint64_t stride = layer_record_bytes(shape_, sequence);
-  const std::size_t tokens = sequence.input_tokens;
-  const auto layer = [shape = shape_, own = std::move(file), first, stride,
-                      tokens](std::size_t block) {
-    return read_input_layer(*own, first + (block - shape.first_layer) * stride, shape.rows, tokens);
-  };
-  return SequenceInput{{tokens, layer}, std::move(states)};
-}
-
 std::optional<SequenceInput> InputFiles::find(const TokenSequence& sequence) const {
   std::unique_lock guard{mutex_};
   const auto found = places_.find(sequence.identity);
   if (found == places_.end()) return {};
-  const Place place = found->second;
+  Place place = found->second;
   guard.unlock();
-  auto file = SealedFile::open(path_of(place.file), secret_.reveal());
-  if (!file) return {};
-  auto input = read(std::move(file).value(), place.begin, sequence);
-  if (!input) return {};
-  return std::move(input).value();
+  auto opened = CacheFile::open(path_of(place.file), secret_, std::move(place.records));
+  Matrix states = Matrix::for_overwrite(shape_.state_rows, sequence.adapted_tokens());
+  if (!opened || !opened->read(0, states.values())) return {};
+  const auto layer = [file = std::make_shared<const CacheFile>(std::move(*opened)), shape = shape_,
+                      tokens = sequence.input_tokens](std::size_t block) {
+    return read_input_layer(*file, 1 + block - shape.first_layer, shape.rows, tokens);
+  };
+  return SequenceInput{{sequence.input_tokens, layer}, std::move(states)};
 }
 
 Status InputFiles::write(const HiddenStates::Sequences& sequences, std::span<ComputedInput> inputs,
@@ -164,11 +135,9 @@ Status InputFiles::write(const HiddenStates::Sequences& sequences, std::span<Com
     const std::lock_guard guard{mutex_};
     number = next_file_++;
   }
-  HIPPOCRYPT_TRY(const auto file, SealedFile::create(path_of(*number), secret_.reveal()));
-  Status written = write_inputs(*file, sequences, inputs);
+  Status written = write_file(*number, sequences, inputs);
   std::error_code ignored;
   if (!written) std::filesystem::remove(path_of(*number), ignored);
-  if (written) add_file(*number, sequences);
   return written;
 }
 

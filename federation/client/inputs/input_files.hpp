@@ -1,6 +1,5 @@
 #pragma once
-// Keeps computed inputs in a folder of encrypted files, each of which is written once. As for
-// hidden states, the key is derived from all of the notes, so no file can be read without them.
+// Keeps computed inputs in a folder of cache files, each of which is written once.
 //
 // A file's records are the number of its sequences, their identities, each one's answer states and
 // layers, and an empty record that completes it.
@@ -49,8 +48,7 @@ class InputFiles {
     HiddenStates::Sequences sequences;  ///< They must outlive the object.
   };
 
-  /// Reads all files once, so that damage does not show later with one patient's batch, and deletes
-  /// those that are incomplete or of other notes. Errors: io.
+  /// Verifies all files, and deletes those that are incomplete or of other notes. Errors: io.
   static Result<std::unique_ptr<InputFiles>> open(const Source& source);
 
   const std::filesystem::path& folder() const { return folder_; }
@@ -63,17 +61,19 @@ class InputFiles {
                std::optional<std::size_t> number = {});
 
  private:
+  /// The files are too many to stay open, so each input has the index of its own records.
   struct Place {
     std::size_t file = 0;
-    std::uint64_t begin = 0;
+    CacheFile::Index records;
   };
+  using Places = std::map<Hash256, Place>;
 
   InputFiles(const Source& source, std::filesystem::path folder, FileLock lock);
   std::filesystem::path path_of(std::size_t number) const;
   Status check_file(std::size_t number);
-  Result<SequenceInput> read(std::shared_ptr<const SealedFile> file, std::uint64_t begin,
-                             const TokenSequence& sequence) const;
-  void add_file(std::size_t number, const HiddenStates::Sequences& sequences);
+  Status write_file(std::size_t number, const HiddenStates::Sequences& sequences,
+                    std::span<ComputedInput> inputs);
+  void add_file(std::size_t number, Places places);
 
   std::filesystem::path folder_;
   FileLock lock_;
@@ -81,16 +81,16 @@ class InputFiles {
   SecretBytes secret_;
   std::map<Hash256, const TokenSequence*> sequences_;
   mutable std::mutex mutex_;
-  std::map<Hash256, Place> places_;
+  Places places_;
   std::set<std::size_t> files_;
   std::size_t next_file_ = 0;
 };
 
 /// Appends the records of one input, and consumes it. Errors: io.
-Status append_input(SealedFile& file, ComputedInput& input);
+Status append_input(CacheFile& file, ComputedInput& input);
 
-/// Returns the layer that `file` has at this place. Errors: io.
-Result<model::PastInput::Layer> read_input_layer(const SealedFile& file, std::uint64_t place,
+/// Returns the layer in this record of `file`. Errors: io.
+Result<model::PastInput::Layer> read_input_layer(const CacheFile& file, std::size_t record,
                                                  std::size_t rows, std::size_t tokens);
 
 }  // namespace hippocrypt::federation
