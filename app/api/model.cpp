@@ -112,7 +112,7 @@ Result<Model> Model::open(const ModelOptions& options) {
     if (!state->said) return state->said.error();
   }
   HIPPOCRYPT_TRY(state->models, std::move(models));
-  if (state->models.session() && !state->session().has_head())
+  if (state->models.session() && !state->session().config()->is_encoder())
     state->writer = std::make_unique<task::TextWriter>(state->session(), state->session().task());
   return Model{std::move(state)};
 }

@@ -15,6 +15,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/data/patient_unit.hpp"
 #include "federation/client/features/feature_bounds.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/settings/row.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -83,8 +84,7 @@ void add_study_defaults(DraftOptions& options) {
   options.model = absolute_model(options.model);
   if (!options.start.empty()) options.start = std::filesystem::absolute(options.start);
   // Half leaves the held-out patients room for later runs. Beside a list, they may be plain.
-  const auto parsed = parse_toml("epsilon = " + options.epsilon);
-  const double half = parsed ? (*parsed)["epsilon"].value_or(0.0) / 2 : 0;
+  const double half = options.epsilon.value().value_or(0) / 2;
   if (half > 0 && !options.is_without_noise() && options.task.terms->empty() &&
       options.setting("evaluation.epsilon").empty())
     options.settings.push_back(fmt::format("evaluation.epsilon={}", half));
@@ -108,8 +108,8 @@ Result<Draft> draft_of(const DraftOptions& options, const std::vector<NotesSourc
 }
 
 /// Only a blind server learns anything about an internal run, and it gets a round number.
-std::string bound_on(std::size_t count, const DraftOptions& options) {
-  return std::to_string(options.plans_for_server() ? federation::close_bound(count) : count);
+std::uint64_t bound_on(std::size_t count, const DraftOptions& options) {
+  return options.plans_for_server() ? federation::close_bound(count) : count;
 }
 
 /// Lets a decoder without noise sample single notes, so that an epoch covers all of a patient's.
@@ -122,22 +122,20 @@ bool count_training_notes(DraftOptions& options, const NotesSurvey& survey) {
   // A partition's largest hospital has about its share of the notes.
   double share = 1;
   if (options.partition.is_asked()) {
-    const auto largest = parse_toml("x = " + options.patients);
-    if (!largest) return false;
-    share =
-        std::min(1.0, (*largest)["x"].value_or(0.0) / static_cast<double>(survey.most_patients));
+    const double largest = options.patients.value().value_or(0);
+    share = std::min(1.0, largest / static_cast<double>(survey.most_patients));
   }
   const double count = std::ceil(share * static_cast<double>(survey.most_notes));
-  options.settings.push_back("training.notes=" +
-                             bound_on(static_cast<std::size_t>(std::max(count, 1.0)), options));
+  options.settings.push_back(fmt::format(
+      "training.notes={}", bound_on(static_cast<std::size_t>(std::max(count, 1.0)), options)));
   return true;
 }
 
 /// Each note then crosses a blind server once, whatever the layers.
-bool trains_output_adapter(const DraftOptions& options, const Redraft& redraft) {
+bool stores_rows(const DraftOptions& options, const Redraft& redraft) {
   if (options.is_activated) return false;  // Its tokens are added to the draft later.
   const Result<Draft> draft = redraft();
-  return draft && draft->config.trains_output();
+  return draft && federation::Parts{draft->config}.stored_rows();
 }
 
 /// Leaves out a task that only the notes have suggested, if the other settings do not allow it.
@@ -185,14 +183,13 @@ void exclude_private_weights(DraftOptions& options, const OnNotice& note) {
 Result<Draft> add_measured_settings(DraftOptions& options, Draft draft, OpenBounds open,
                                     const Redraft& redraft, const Dialogue& user) {
   const federation::FederationConfig& config = draft.config;
-  if (options.is_activated && !config.adapter.is_activated()) {
+  if (options.is_activated && !federation::Parts{config}.last_stage().skips_inputs) {
     HIPPOCRYPT_TRY_VOID(add_invocation(config, options));
     HIPPOCRYPT_TRY(draft, redraft());
   }
   const bool has_server =
       config.encryption.uses_server() && (options.oracle != "auto" || options.has_remote_server());
-  const bool pads = config.head.rounds > 0 || config.adapter.is_activated() ||
-                    config.training.hidden_states == federation::StateKeeping::keep;
+  const bool pads = federation::Parts{config}.passes_notes_ahead();
   // The bound that an internal run inherits was taken from other notes.
   if (has_server && pads && open.tokens && (config.token_bound() == 0 || options.is_internal)) {
     HIPPOCRYPT_TRY_VOID(add_token_bound(config, options, user));
@@ -230,15 +227,15 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
   HIPPOCRYPT_TRY(auto names, name_hospitals(sources, options, user));
   inherit_hospital_settings(inherited, names);
   const bool derives_patients =
-      options.patients.empty() && (options.partition.is_asked() || options.is_internal);
-  if (derives_patients) options.patients = bound_on(survey.most_patients, options);
+      options.patients.is_open() && (options.partition.is_asked() || options.is_internal);
+  if (derives_patients)
+    options.patients = DraftNumber::counted(bound_on(survey.most_patients, options));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(options, user));
   HIPPOCRYPT_TRY_VOID(settle_examples(
       options, options.is_study ? std::vector<NotesSource>{} : sources, is_interview, user));
   exclude_private_weights(options, user.note);
   const Redraft redraft = [&] { return draft_of(options, sources, names); };
-  if (options.plans_for_server() && !trains_output_adapter(options, redraft))
-    send_notes_once(options, user);
+  if (options.plans_for_server() && !stores_rows(options, redraft)) send_notes_once(options, user);
   if (options.is_study) add_study_defaults(options);
 
   HIPPOCRYPT_TRY(Draft draft, first_draft(options, inherited, redraft, survey));

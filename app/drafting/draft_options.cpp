@@ -38,13 +38,30 @@ void complete_list(std::vector<std::string>& list, const std::string& setting) {
 
 }  // namespace
 
+DraftNumber::DraftNumber(std::string spelled) : spelling_{std::move(spelled)} {
+  const std::string word = lower(spelling_);
+  if (word == "inf" || word == "+inf" || word == "infinity") {
+    value_ = HUGE_VAL;
+  } else if (const auto parsed = parse_toml("x = " + spelling_)) {
+    value_ = (*parsed)["x"].value<double>();
+  }
+}
+
+std::string DraftNumber::toml() const {
+  const bool is_bare = spelling_.find_first_of("+-0123456789") == 0 && is_toml_value(spelling_);
+  return is_bare ? spelling_ : federation::settings::toml_string(spelling_);
+}
+
 std::vector<std::string> DraftOptions::all_settings() const {
   std::vector<std::string> all = settings;
-  if (!budget.empty()) all.push_back("privacy.budget=" + budget);
-  if (!noise.empty()) all.push_back("privacy.noise=" + noise);
-  if (!epochs.empty()) all.push_back("training.epochs=" + epochs);
-  if (!batch_size.empty()) all.push_back("training.batch_size=" + batch_size);
-  if (!learning_rate.empty()) all.push_back("training.learning_rate=" + learning_rate);
+  const auto add = [&all](const std::string& key, const std::string& value) {
+    if (!value.empty()) all.push_back(key + '=' + value);
+  };
+  add("privacy.budget", budget.spelling());
+  add("privacy.noise", noise);
+  add("training.epochs", epochs.spelling());
+  add("training.batch_size", batch_size.spelling());
+  add("training.learning_rate", learning_rate.spelling());
   if (counts_first) all.emplace_back("evaluation.count_first=true");
   return all;
 }
@@ -54,6 +71,10 @@ std::string DraftOptions::setting(const std::string& key) const {
   for (const std::string& one : settings) {
     if (one.starts_with(key + '=')) value = one.substr(key.size() + 1);
   }
+  return unquoted_setting(value);
+}
+
+std::string unquoted_setting(const std::string& value) {
   const auto parsed = parse_toml("x = " + value);
   return parsed ? (*parsed)["x"].value_or(value) : value;
 }
@@ -61,11 +82,6 @@ std::string DraftOptions::setting(const std::string& key) const {
 bool DraftOptions::mentions(const std::string& key) const {
   return std::ranges::any_of(settings,
                              [&key](const std::string& one) { return one.starts_with(key + '='); });
-}
-
-bool DraftOptions::is_without_noise() const {
-  const std::string word = lower(epsilon);
-  return word == "inf" || word == "+inf" || word == "infinity";
 }
 
 std::filesystem::path DraftOptions::charged_home() const {

@@ -1,7 +1,9 @@
 #pragma once
 // Holds what a user may say about a new configuration. option_table.cpp names each option.
 
+#include <cmath>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +12,26 @@
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {
+
+/// A number from a flag, an answer or a start, which is parsed when it is given. The file gets it
+/// as it was spelled, so that reading the draft says what is wrong with it.
+class DraftNumber {
+ public:
+  DraftNumber() = default;
+  explicit DraftNumber(std::string spelled);
+  static DraftNumber counted(std::uint64_t count) { return DraftNumber{std::to_string(count)}; }
+
+  bool is_open() const { return spelling_.empty(); }
+  /// Returns nothing if it is open, or if what was given is no number.
+  std::optional<double> value() const { return value_; }
+  const std::string& spelling() const { return spelling_; }
+  /// Returns it as a value of TOML, in which whatever is no number is a string.
+  std::string toml() const;
+
+ private:
+  std::string spelling_;
+  std::optional<double> value_;
+};
 
 struct HospitalName {
   std::string name;
@@ -20,12 +42,13 @@ struct HospitalName {
 /// Says how one table is divided among simulated hospitals.
 struct PartitionOptions {
   std::size_t hospitals = 0;  ///< 0: one for each value of the column
-  std::string column, dirichlet;
+  std::string column;
+  DraftNumber dirichlet;
 
-  bool is_asked() const { return hospitals > 0 || !column.empty() || !dirichlet.empty(); }
+  bool is_asked() const { return hospitals > 0 || !column.empty() || !dirichlet.is_open(); }
 };
 
-/// Holds the options as the user wrote them, and an empty one is open. Reading the draft says what
+/// Holds the options that the user has given, and an empty one is open. Reading the draft says what
 /// is wrong with one.
 struct DraftOptions {
   std::string output = "study.toml";  ///< Paths in the file are relative to its folder.
@@ -39,8 +62,8 @@ struct DraftOptions {
   bool accepts_found = false;
   std::vector<std::string> servers;  ///< one pairing file or site file, or none
 
-  std::string model, epsilon, patients, budget, noise, rounds, effort, oracle;
-  std::string epochs, batch_size, learning_rate;
+  std::string model, noise, effort, oracle;
+  DraftNumber epsilon, patients, budget, rounds, epochs, batch_size, learning_rate;
   std::string start;  ///< an adapter or a run
   std::vector<std::string> cohorts;
   bool is_practice = false, is_internal = false, counts_first = false;
@@ -70,7 +93,7 @@ struct DraftOptions {
   }
   /// Returns whether `settings` give the key a value, or decline it with an empty one.
   bool mentions(const std::string& key) const;
-  bool is_without_noise() const;
+  bool is_without_noise() const { return epsilon.value() == HUGE_VAL; }
   /// Returns whether the task's text may reach others, as it does with any model that has noise.
   bool publishes_task() const { return !is_internal && !is_without_noise(); }
   /// Returns whether no guarantee forbids that a blind server learns the rough size of the notes.
@@ -83,6 +106,9 @@ struct DraftOptions {
   /// Returns what `type`, `task` and `settings` together say of the task.
   task::TaskConfig given_task(std::string_view type) const;
 };
+
+/// Returns the value of a setting as it is, but a string of TOML without its quotes.
+std::string unquoted_setting(const std::string& value);
 
 /// Returns "KEY=[...]", as --set takes it.
 std::string list_setting(const char* key, std::vector<std::string> values);

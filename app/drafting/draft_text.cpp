@@ -8,7 +8,6 @@
 #include "app/planning/toy_model.hpp"
 #include "app/settings/document.hpp"
 #include "app/settings/model_scales.hpp"
-#include "app/settings/recipe.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "base/text.hpp"
@@ -24,12 +23,6 @@
 
 namespace hippocrypt::app {
 namespace {
-
-/// Numbers as they are, so that what is wrong with one is said; other answers as text.
-std::string toml_number(const std::string& answer) {
-  const bool is_number = answer.find_first_of("+-0123456789") == 0 && is_toml_value(answer);
-  return is_number ? answer : toml_string(answer);
-}
 
 std::string run_name_of_file(const std::filesystem::path& file) {
   const std::string name = hyphenated(file.stem().string());
@@ -73,8 +66,8 @@ std::string group_lines(const DraftOptions& options, const NotesSource& notes,
       fmt::format("\n[[group]]\nname = \"hospital\"\ncount = {}\n{}",
                   std::max<std::size_t>(partition.hospitals, 1), notes_line(notes, folder));
   if (!partition.column.empty()) text += "partition_by = " + toml_string(partition.column) + '\n';
-  if (!partition.dirichlet.empty())
-    text += "dirichlet = " + toml_number(partition.dirichlet) + "  # lower is more uneven\n";
+  if (!partition.dirichlet.is_open())
+    text += "dirichlet = " + partition.dirichlet.toml() + "  # lower is more uneven\n";
   if (!options.setting("simulation.partition_seed").empty()) return text;
   return text + "\n[simulation]\npartition_seed = 1  # keeps the partition when run.seed changes\n";
 }
@@ -103,7 +96,7 @@ std::string epsilon_line(const DraftOptions& options) {
     return "noise_multiplier = 0  # a baseline without any privacy guarantee";
   return fmt::format(
       "epsilon = {}  # privacy budget of the whole run; the noise is derived from it",
-      toml_number(options.epsilon));
+      options.epsilon.toml());
 }
 
 /// A model that was trained to write facts as JSON would first have to unlearn that.
@@ -178,18 +171,10 @@ std::string weight_scale_line(const DraftOptions& options) {
              value_text(federation::settings::Field{federation::settings::Values{&matrices}}));
 }
 
-/// Returns the newest version that has rules for the task.
-std::uint32_t recipe_for(const DraftOptions& options) {
-  if (!model::is_encoder(options.model)) return epoch_recipe;
-  return options.task.labels.empty() ? 3 : name_feature_recipe;
-}
-
 std::string recipe_section(const DraftOptions& options) {
   std::string text = "\n[training]\n";
-  if (options.setting("training.recipe").empty()) {
-    text += fmt::format("recipe = {}  # derives the steps, the batch size and the learning rate\n",
-                        recipe_for(options));
-  }
+  if (options.setting("training.recipe").empty())
+    text += "recipe = 8  # derives the steps, the batch size and the learning rate\n";
   if (options.setting("training.recipe") != "0" && options.setting("training.effort").empty()) {
     text +=
         fmt::format("effort = {}  # quick, standard or thorough\n", toml_string(options.effort));
@@ -215,7 +200,7 @@ std::string draft_text(const DraftOptions& options, const std::vector<NotesSourc
                                ? fmt::format("name = {}\n", toml_string(run_name_of_file(output)))
                                : "";
   const std::string rounds =
-      options.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(options.rounds));
+      options.rounds.is_open() ? "" : fmt::format("rounds = {}\n", options.rounds.toml());
   // A long list would hide the sections below it.
   const bool is_task_last = options.task.names->size() + options.task.terms->size() > 0;
   const std::string task = task_section(options, sources);
@@ -231,7 +216,7 @@ std::string draft_text(const DraftOptions& options, const std::vector<NotesSourc
       "{3}\n"
       "patients = {4}  # {7}upper bound on the patients per hospital\n",
       output.filename().string(), name, toml_string(model_from_folder(options.model, folder)),
-      epsilon_line(options), toml_number(options.patients), rounds,
+      epsilon_line(options), options.patients.toml(), rounds,
       (options.model == model::no_encoder ? ""
                                           : weight_scale_line(options) + tokenizer_line(options)) +
           (is_task_last ? "" : task) + recipe_section(options),

@@ -10,7 +10,7 @@ Status check_partition(const DraftOptions& options) {
   const PartitionOptions& partition = options.partition;
   const auto refused = [](const char* why) { return Error{Errc::invalid_config, why}; };
   if (!partition.is_asked()) return {};
-  if (!partition.dirichlet.empty() && (partition.column.empty() || partition.hospitals == 0))
+  if (!partition.dirichlet.is_open() && (partition.column.empty() || partition.hospitals == 0))
     return refused("--dirichlet needs --partition-by COLUMN and --hospitals N; give all three");
   if (options.notes.size() != 1)
     return refused("simulated hospitals divide one table; give --notes once");
@@ -35,7 +35,7 @@ Result<Draft> settle_partition(DraftOptions& options, bool derives_patients, Dra
   survey.partition = wrap_text(partition.sentence()) + partition.table();
   user.note_all(federation::partition_warnings(partitions));
   if (!derives_patients) return draft;
-  options.patients = std::to_string(partition.largest_part());
+  options.patients = DraftNumber::counted(partition.largest_part());
   return redraft();
 }
 

@@ -6,6 +6,7 @@
 #include "app/settings/factor_setting.hpp"
 #include "app/settings/recipe.hpp"
 #include "base/utc_time.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/files/token_rows.hpp"
 #include "model/source/open_model.hpp"
 #include "model/tokenizer/chat_template.hpp"
@@ -37,9 +38,9 @@ bool cannot_end_turn(const std::string& spec, const model::ModelText& text,
 void keep_rounds_of_sent_steps(const federation::FederationConfig& draft, DraftOptions& options) {
   const bool steps_are_sent = !draft.encryption.is_automatic() && draft.encryption.uses_server() &&
                               draft.adapter.last_blocks() == 0;
-  const bool is_open = options.rounds.empty() && options.setting("run.rounds").empty();
+  const bool is_open = options.rounds.is_open() && options.setting("run.rounds").empty();
   if (steps_are_sent && is_open && follows_answer_recipe(draft))
-    options.rounds = std::to_string(usual_rounds(draft.training.effort));
+    options.rounds = DraftNumber::counted(usual_rounds(draft.training.effort));
 }
 
 }  // namespace
@@ -75,7 +76,7 @@ Status add_invocation(const federation::FederationConfig& draft, DraftOptions& o
                               .special = text.special,
                               .chat = text.chat,
                               .task = draft.task,
-                              .is_encoder = draft.has_head()};
+                              .is_encoder = model::is_encoder(options.model)};
   HIPPOCRYPT_TRY(const task::TokenIds tokens, task::find_invocation(codec));
   options.settings.push_back(fmt::format("adapter.invocation_tokens={}", tokens));
   keep_rounds_of_sent_steps(draft, options);

@@ -16,10 +16,12 @@
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/training/local_plan.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
 #include "task/config/task_type.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -64,7 +66,8 @@ Result<std::uint64_t> most_training_tokens(federation::FederationConfig config) 
 }
 
 /// Shows `suggested`, unless that is 0, but takes only what a person enters.
-Status ask_for_token_bound(DraftOptions& options, std::uint64_t suggested, const Dialogue& user) {
+Status ask_for_token_bound(DraftOptions& options, const std::string& key, std::uint64_t suggested,
+                           const Dialogue& user) {
   if (!user.has_person) return {};
   const std::string question = fmt::format(
       "The blind server gets as many tokens from every hospital, whatever its notes hold.\n"
@@ -74,7 +77,6 @@ Status ask_for_token_bound(DraftOptions& options, std::uint64_t suggested, const
           ? ""
           : fmt::format("\nThese notes need {}, which the server learns if you enter it.",
                         suggested));
-  const std::string key = federation::token_bound_key(model::is_encoder(options.model));
   const std::string flag = "--set " + key + "=N";
   HIPPOCRYPT_TRY(const std::string bound, user.ask({flag.c_str(), question.c_str()}));
   if (!bound.empty()) options.settings.push_back(key + '=' + bound);
@@ -92,9 +94,10 @@ bool can_do_without_encoder(const DraftOptions& options) {
       given("encryption.oracle", given("encryption.backend", options.oracle));
   const bool is_decoder = model::open_config(options.model) && !model::is_encoder(options.model);
   return given("training.effort", options.effort) == "quick" &&
-         given("training.recipe", "4") == "4" && given("task.matching", "1") != "0" &&
-         given("adapter.start", options.start).empty() && !backend.starts_with("encrypted") &&
-         !options.has_remote_server() && !is_decoder && options.example_file.empty() &&
+         !notes::has_word("0 1 2 3", options.setting("training.recipe")) &&
+         given("task.matching", "1") != "0" && given("adapter.start", options.start).empty() &&
+         !backend.starts_with("encrypted") && !options.has_remote_server() && !is_decoder &&
+         options.example_file.empty() &&
          std::ranges::none_of(options.settings,
                               [](const std::string& one) { return one.starts_with("head."); });
 }
@@ -140,14 +143,16 @@ Status ask_for_task(DraftOptions& options, const Dialogue& user) {
 }
 
 Status ask_for_privacy(DraftOptions& options, const Dialogue& user) {
-  if (options.is_internal && !options.epsilon.empty() && !options.is_without_noise()) {
+  if (options.is_internal && !options.epsilon.is_open() && !options.is_without_noise()) {
     return Error{Errc::invalid_config, "--internal trains without noise; leave out --epsilon"};
   }
-  if (options.epsilon.empty() && !options.is_internal) {
-    HIPPOCRYPT_TRY(options.epsilon, user.ask(epsilon_question));
+  if (options.epsilon.is_open() && !options.is_internal) {
+    HIPPOCRYPT_TRY(std::string answer, user.ask(epsilon_question));
+    options.epsilon = DraftNumber{std::move(answer)};
   }
-  if (options.patients.empty()) {
-    HIPPOCRYPT_TRY(options.patients, user.ask(patients_question));
+  if (options.patients.is_open()) {
+    HIPPOCRYPT_TRY(std::string answer, user.ask(patients_question));
+    options.patients = DraftNumber{std::move(answer)};
   }
   if (options.is_without_noise() && !options.is_practice && !options.is_internal &&
       options.setting("privacy.ledger") != "run") {
@@ -174,7 +179,8 @@ void add_tile_bounds(federation::FederationConfig draft, DraftOptions& options,
   const std::size_t tile = options.setting("encryption.tile_tokens").empty()
                                ? federation::most_tile_tokens(draft.encryption)
                                : draft.encryption.tile_tokens;
-  const bool sends_steps = draft.trains_lora() && steps_ask_server(draft, *shape);
+  const bool sends_steps =
+      federation::Parts{draft}.model_stage() && steps_ask_server(draft, *shape);
   std::vector<std::string> settings;
   if (sends_steps) settings = close_step_settings(draft, *plan, tile);
   const bool widens_steps = sends_steps && settings.empty() && tile > draft.encryption.tile_tokens;
@@ -196,10 +202,10 @@ Status add_token_bound(const federation::FederationConfig& draft, DraftOptions& 
     suggested = options.may_show_size() ? federation::close_bound(*found)
                                         : federation::round_token_bound(*found);
   }
+  const char* const key = draft.token_bound_key();
   if (options.is_study || (!options.may_show_size() && !options.accepts_found))
-    return ask_for_token_bound(options, suggested, user);
+    return ask_for_token_bound(options, key, suggested, user);
   if (suggested == 0) return {};
-  const char* const key = federation::token_bound_key(draft.has_head());
   options.settings.push_back(fmt::format("{}={}", key, suggested));
   user.note(Notice::info(
       "token_bound", fmt::format("{} = {} is rounded up from the notes; the blind server learns "

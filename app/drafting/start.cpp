@@ -92,24 +92,30 @@ void add_counted_patients(const std::filesystem::path& run, SettingTexts& settin
 
 /// Takes the settings that have flags out of `settings`, and gives them to the flags left open.
 void inherit_flags(SettingTexts& settings, DraftOptions& options, std::vector<std::string>& kept) {
-  const auto take = [&](const char* key, const char* flag, std::string& answer) {
+  // Returns the start's value, which is empty if it has none.
+  const auto take = [&](const char* key, const char* flag, bool is_open) {
     const auto setting = settings.extract(key);
-    if (setting.empty()) return false;
-    DraftOptions parsed;
-    parsed.settings = {setting.key() + '=' + setting.mapped()};
-    if (!answer.empty()) return answer != parsed.setting(key);
-    answer = parsed.setting(key);
-    kept.push_back(fmt::format("{} {}", flag, answer));
-    return false;
+    std::string value = setting.empty() ? "" : unquoted_setting(setting.mapped());
+    if (is_open && !setting.empty()) kept.push_back(fmt::format("{} {}", flag, value));
+    return value;
   };
-  take("privacy.epsilon", "--epsilon", options.epsilon);
+  const auto take_number = [&](const char* key, const char* flag, DraftNumber& number) {
+    std::string value = take(key, flag, number.is_open());
+    if (number.is_open()) number = DraftNumber{std::move(value)};
+  };
+  const auto take_or_differ = [&](const char* key, const char* flag, std::string& word) {
+    const std::string value = take(key, flag, word.empty());
+    if (word.empty()) word = value;
+    return !value.empty() && word != value;
+  };
+  take_number("privacy.epsilon", "--epsilon", options.epsilon);
   // An internal run counts its patients itself.
   if (options.is_internal) settings.erase("privacy.patients");
-  take("privacy.patients", "--patients", options.patients);
+  take_number("privacy.patients", "--patients", options.patients);
   // Another effort means other rounds, and another backend has other settings.
-  if (take("training.effort", "--effort", options.effort)) settings.erase("run.rounds");
-  take("run.rounds", "--rounds", options.rounds);
-  if (take("encryption.oracle", "--backend", options.oracle))
+  if (take_or_differ("training.effort", "--effort", options.effort)) settings.erase("run.rounds");
+  take_number("run.rounds", "--rounds", options.rounds);
+  if (take_or_differ("encryption.oracle", "--backend", options.oracle))
     std::erase_if(settings, [](const auto& one) { return one.first.starts_with("encryption."); });
   if (!options.cohorts.empty()) settings.erase("privacy.cohorts");
 }

@@ -23,6 +23,7 @@
 #include "cli/support/output.hpp"
 #include "clinical/drafting/labels.hpp"
 #include "federation/client/state/account_check.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/training_size.hpp"
 #include "privacy/statement/clauses.hpp"
 #include "task/config/input_template.hpp"
@@ -99,8 +100,9 @@ void report_task(const federation::FederationConfig& config, const NotesSurvey& 
   for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
     const federation::HospitalConfig& hospital = config.hospitals[i];
     if (!hospital.deal.pool.empty()) break;  // The survey knows the table, and not its parts.
-    for (Notice& notice : survey.annotation_warnings(i, config.task, hospital.note_fields.annotated,
-                                                     config.has_head())) {
+    for (Notice& notice :
+         survey.annotation_warnings(i, config.task, hospital.note_fields.annotated,
+                                    !federation::Parts{config}.readout().generates)) {
       notice.text = hospital.name + ": " + notice.text;
       print_notice(notice);
     }

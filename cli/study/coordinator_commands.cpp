@@ -149,7 +149,7 @@ Status run_study_update(const CoordinatorFlags& flags) {
   const NewStudy& study = flags.study;
   std::vector<std::string> given = study.all_settings();
   if (!flags.run.empty()) given.push_back("run.name=" + toml_string(flags.run));
-  if (!study.epsilon.empty()) given.push_back("privacy.epsilon=" + study.epsilon);
+  if (!study.epsilon.is_open()) given.push_back("privacy.epsilon=" + study.epsilon.spelling());
   if (!study.cohorts.empty()) given.push_back(list_setting("privacy.cohorts", study.cohorts));
   const LabelAdditions additions{study.task.labels, study.name_tables, study.fields.encoding};
   HIPPOCRYPT_TRY(const auto settings,

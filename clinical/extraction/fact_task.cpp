@@ -170,10 +170,11 @@ Result<TaskConfig> FactTask::settle(const TaskModel& model, std::vector<std::str
     task.kinds.assign(notes::fact_kinds.begin(), notes::fact_kinds.end());
   HIPPOCRYPT_TRY(const std::size_t longest, longest_window(model, task));
   if (window > longest) {
-    return Error{Errc::invalid_config,
-                 fmt::format("a window of {} tokens leaves the model no room for its {}; give "
-                             "--window {} or less",
-                             window, model.has_head() ? "special tokens" : "answer", longest)};
+    return Error{
+        Errc::invalid_config,
+        fmt::format("a window of {} tokens leaves the model no room for its {}; give "
+                    "--window {} or less",
+                    window, model.config()->is_encoder() ? "special tokens" : "answer", longest)};
   }
   if (window > 0) task.window = window;
   if (task.window == 0) {

@@ -62,5 +62,14 @@ TEST(TomlLimits, OverridesHaveThemToo) {
   EXPECT_EQ(answers.setting("run.name"), table);
 }
 
+TEST(DraftNumber, HasAValueAndKeepsItsSpelling) {
+  EXPECT_EQ(DraftNumber{"1_000"}.value(), 1000);
+  EXPECT_EQ(DraftNumber{"8.0"}.toml(), "8.0");
+  EXPECT_EQ(DraftNumber{"Infinity"}.value(), HUGE_VAL);
+  EXPECT_EQ(DraftNumber{"eight"}.value(), std::nullopt);
+  EXPECT_EQ(DraftNumber{"eight"}.toml(), "\"eight\"");
+  EXPECT_TRUE(DraftNumber{""}.is_open());
+}
+
 }  // namespace
 }  // namespace hippocrypt::app

@@ -99,7 +99,7 @@ Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>&
   models.first = session;
   task::Request request = scoring_request(config);
   const bool is_count = config.evaluation.counts_patients();
-  if (config.has_head() && !is_count && memo->serves(encoder_identity(adapter, session->config())))
+  if (!is_count && memo->serves(encoder_identity(adapter, session->config())))
     request.memo = memo.get();
   session->use_adapter(std::move(adapter), config.task);
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, request, stop));

@@ -6,6 +6,7 @@
 
 #include "clinical/pipeline/mention_coder.hpp"
 #include "federation/client/evaluation/scored_units.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 #include "task/task.hpp"
 
@@ -30,9 +31,10 @@ task::Documents documents_to_score(const federation::FederationConfig& config,
 
 /// A decoder's facts count at any confidence, so that hospitals with earlier releases count alike.
 inline task::Request scoring_request(const federation::FederationConfig& config) {
-  return {.task = config.task,
-          .threshold = config.has_head() ? task::trained_head_threshold : 0,
-          .loss_clip = config.evaluation.clip};
+  return {
+      .task = config.task,
+      .threshold = federation::Parts{config}.readout().generates ? 0 : task::trained_head_threshold,
+      .loss_clip = config.evaluation.clip};
 }
 
 }  // namespace hippocrypt::app
