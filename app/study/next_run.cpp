@@ -146,9 +146,8 @@ Result<std::vector<std::string>> next_run_settings(const CoordinatorFolder& fold
   constexpr std::string_view start_key = "adapter.start=";
   for (std::string& setting : overrides) {
     if (!setting.starts_with(start_key)) continue;
-    DraftOptions given;
-    given.settings = {setting};
-    if (const auto start = find_adapter(site.aggregator.runs, given.setting("adapter.start"))) {
+    const std::string given = unquoted_setting(setting.substr(start_key.size()));
+    if (const auto start = find_adapter(site.aggregator.runs, given)) {
       setting = std::string{start_key} +
                 federation::settings::toml_string(std::filesystem::absolute(*start).string());
     }
