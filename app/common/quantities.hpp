@@ -1,6 +1,7 @@
 #pragma once
 // Bytes, durations and times as people read them.
 
+#include <concepts>
 #include <cstdint>
 #include <string>
 
@@ -10,6 +11,7 @@ namespace hippocrypt::app {
 
 /// "950 B", "21.3 MB": three digits, powers of 1000.
 std::string bytes_text(double bytes);
+std::string bytes_text(std::integral auto bytes) { return bytes_text(static_cast<double>(bytes)); }
 /// "0.42 s", "3 m 58 s", "2 h 05 m"; "-" for a number that is not finite.
 std::string duration_text(double seconds);
 /// "2026-01-31 12:00:00" in UTC; "-" for what no calendar has.

@@ -2,13 +2,12 @@
 
 #include <fmt/ranges.h>
 
-#include <algorithm>
-
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
 #include "app/planning/run_plan.hpp"
 #include "app/settings/load_config.hpp"
+#include "model/files/open_weights.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::app {
@@ -17,20 +16,32 @@ namespace {
 constexpr const char* plain_software = "Hippocrypt, PEFT, llama.cpp and Ollama";
 constexpr const char* activated_software = "Hippocrypt, PEFT and llama-server";
 
-/// The other kind's time is scaled from the steps that were measured.
-std::optional<double> seconds_of_kind(const RunPlan& plan, bool is_activated) {
-  if (!plan.calibration) return std::nullopt;
-  if (is_activated == plan.config.adapter.is_activated()) return plan.run_seconds();
-  const RunWork &own = plan.run_work, &other = *plan.other_kind_work;
-  const double rate = plan.config.run.rounds * plan.round_seconds() / own.steps.both();
-  const double beside =
-      plan.seconds_beside_rounds() + rate * (other.preparation.both() - own.preparation.both());
-  return std::max(beside, plan.calibration->set_up_seconds) + rate * other.steps.both();
+const federation::FederationConfig& of_kind(bool is_activated,
+                                            const federation::FederationConfig& own,
+                                            const federation::FederationConfig& other) {
+  return own.adapter.is_activated() == is_activated ? own : other;
 }
 
-std::uint64_t steps_of_kind(const RunPlan& plan, bool is_activated) {
-  const bool is_chosen = is_activated == plan.config.adapter.is_activated();
-  return (is_chosen ? plan.run_work : *plan.other_kind_work).step_count;
+/// Has no more digits than an estimate without a timed step deserves.
+std::string rough_duration(double seconds) {
+  const double minutes = seconds / 60, hours = minutes / 60;
+  if (minutes < 1.5) return "a minute or less";
+  if (hours < 1.5) return fmt::format("roughly {:.0f} minutes", minutes);
+  return hours < 48 ? fmt::format("roughly {:.0f} hours", hours)
+                    : fmt::format("roughly {:.0f} days", hours / 24);
+}
+
+struct PlannedKind {
+  bool is_chosen;
+  std::uint64_t steps;
+  std::optional<double> seconds;
+};
+
+PlannedKind planned_kind(const RunPlan& plan, const federation::FederationConfig& other,
+                         bool is_activated) {
+  const auto& config = of_kind(is_activated, plan.config, other);
+  const bool is_chosen = &config == &plan.config;
+  return {is_chosen, config.lora_steps(), is_chosen ? plan.run_seconds() : plan.seconds_of(config)};
 }
 
 }  // namespace
@@ -45,7 +56,8 @@ bool has_both_kinds(const federation::FederationConfig& config) {
 std::optional<federation::FederationConfig> other_adapter_kind(
     const federation::FederationConfig& own, Document settings,
     const std::function<Result<federation::FederationConfig>(const Document&)>& read) {
-  const std::vector<int> tokens(own.adapter.is_activated() ? 0 : usual_invocation_tokens);
+  const std::vector<int> tokens(own.adapter.is_activated() ? 0
+                                                           : federation::usual_invocation_tokens);
   if (!has_both_kinds(own) || !settings.apply(fmt::format("adapter.invocation_tokens={}", tokens)))
     return {};
   auto config = read(settings);
@@ -78,6 +90,37 @@ std::string adapter_kind_words(const federation::FederationConfig& config) {
       plain_software, activated_software);
 }
 
+std::string kind_times_sentence(federation::FederationConfig own,
+                                federation::FederationConfig other, std::size_t hospital,
+                                federation::RunNotes* notes) {
+  const auto text = model::open_model_text(own.model.path.string());
+  const auto shape = model::open_config(own.model.path.string());
+  if (!text || !shape) return {};
+  const auto found = survey(own, *shape, nullptr, nullptr, SurveyFor::table);
+  if (!found) return {};
+  if (own.encryption.is_undecided())
+    own.encryption.server_blocks = chosen_blocks(own, *shape, *found);
+  other.encryption.server_blocks = own.encryption.server_blocks;
+  const auto plan =
+      federation::make_local_plan(own, hospital, federation::text_codec(*text), *shape, notes);
+  if (!plan) return {};
+  federation::NoteTokens tokens;
+  tokens.add(plan->data);
+  const auto duration = [&](bool is_activated) {
+    const auto& config = of_kind(is_activated, own, other);
+    const federation::TimeModel time{config, *shape, found->circumstances.speeds};
+    const std::uint64_t steps = config.lora_steps();
+    return fmt::format("{} for {} step{}", rough_duration(time.of_run(tokens).total(steps)), steps,
+                       steps == 1 ? "" : "s");
+  };
+  return fmt::format(
+      "On this machine, one hospital's training takes {} with a plain LoRA and {} with an "
+      "activated one{}; `hippocrypt plan` forecasts more closely.",
+      duration(false), duration(true),
+      own.encryption.uses_server() ? ", if the server is as fast and the network costs no time"
+                                   : "");
+}
+
 std::string adapter_kind_offer(const federation::FederationConfig& config,
                                const std::string& times) {
   if (!has_both_kinds(config)) return {};
@@ -88,11 +131,10 @@ std::string adapter_kind_offer(const federation::FederationConfig& config,
 }
 
 std::string adapter_kinds_text(const RunPlan& plan) {
-  if (!plan.other_kind_work) return {};
-  const auto line = [&plan](bool is_activated, const char* name, const char* software) {
-    const bool is_chosen = is_activated == plan.config.adapter.is_activated();
-    const auto seconds = seconds_of_kind(plan, is_activated);
-    const std::uint64_t steps = steps_of_kind(plan, is_activated);
+  if (!plan.other_kind) return {};
+  const auto line = [&plan, &other = *plan.other_kind](bool is_activated, const char* name,
+                                                       const char* software) {
+    const auto [is_chosen, steps, seconds] = planned_kind(plan, other, is_activated);
     return fmt::format("{}{} takes {} step{}{} and runs in {}\n", name,
                        is_chosen ? " (chosen)" : "", steps, steps == 1 ? "" : "s",
                        seconds ? " in about " + duration_text(*seconds) : "", software);
@@ -102,11 +144,12 @@ std::string adapter_kinds_text(const RunPlan& plan) {
 }
 
 nlohmann::ordered_json adapter_kinds_json(const RunPlan& plan) {
-  if (!plan.other_kind_work) return nullptr;
-  const auto kind = [&plan](bool is_activated, const char* software) {
-    return nlohmann::ordered_json{{"is_chosen", is_activated == plan.config.adapter.is_activated()},
-                                  {"steps", steps_of_kind(plan, is_activated)},
-                                  {"run_seconds", or_null(seconds_of_kind(plan, is_activated))},
+  if (!plan.other_kind) return nullptr;
+  const auto kind = [&plan, &other = *plan.other_kind](bool is_activated, const char* software) {
+    const auto [is_chosen, steps, seconds] = planned_kind(plan, other, is_activated);
+    return nlohmann::ordered_json{{"is_chosen", is_chosen},
+                                  {"steps", steps},
+                                  {"run_seconds", or_null(seconds)},
                                   {"software", software}};
   };
   return {{"plain", kind(false, plain_software)}, {"activated", kind(true, activated_software)}};

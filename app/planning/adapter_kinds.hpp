@@ -8,7 +8,7 @@
 #include <string>
 
 #include "app/settings/document.hpp"
-#include "federation/common/federation_config.hpp"
+#include "federation/client/data/run_notes.hpp"
 
 namespace hippocrypt::app {
 
@@ -30,6 +30,12 @@ std::optional<federation::FederationConfig> other_adapter_kind(
 /// Completes "The adapter is " with the run's kind, and says what the other would change. It is
 /// empty if the run is plain and has no choice.
 std::string adapter_kind_words(const federation::FederationConfig& config);
+/// Estimates within seconds how long one hospital of `own` takes with either kind, from its notes
+/// and this machine's speed on random weights. The sentence is empty if the notes or the model
+/// cannot be read, which other checks report. It reads the notes if `notes` is null.
+std::string kind_times_sentence(federation::FederationConfig own,
+                                federation::FederationConfig other, std::size_t hospital,
+                                federation::RunNotes* notes = nullptr);
 /// Returns the whole sentences with `times`, and how to get the other kind. It is empty without a
 /// choice.
 std::string adapter_kind_offer(const federation::FederationConfig& config,

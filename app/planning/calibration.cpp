@@ -23,6 +23,8 @@
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/activated_run.hpp"
+#include "federation/common/parts/parts.hpp"
+#include "federation/plan/run_passes.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
 
@@ -51,7 +53,7 @@ double processor_seconds() { return static_cast<double>(std::clock()) / CLOCKS_P
 class Stopwatch {
  public:
   double seconds() const { return seconds_since(began_); }
-  double processor() const { return processor_seconds() - processor_began_; }
+  Timing timing() const { return {seconds(), processor_seconds() - processor_began_}; }
 
  private:
   std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
@@ -88,9 +90,16 @@ class Bench {
                                                  local_.server.get(), options_.threads);
     out_.base_bytes = resident_bytes();
     out_.set_up_seconds = all.seconds();
-    if (config.head.rounds > 0) HIPPOCRYPT_TRY_VOID(time_head());
-    if (!config.trains_lora()) return out_;
-    HIPPOCRYPT_TRY_VOID(steps_ask_server(config, shape) ? time_padded_steps() : time_local_steps());
+    for (const federation::Stage& stage : federation::Parts{config}.stages()) {
+      out_.share = 1;
+      if (stage.passes_model()) {
+        HIPPOCRYPT_TRY_VOID(steps_ask_server(config, shape) ? time_padded_steps()
+                                                            : time_local_steps());
+      } else if (stage.steps > 0) {
+        HIPPOCRYPT_TRY_VOID(time_head());
+      }
+    }
+    HIPPOCRYPT_TRY_VOID(measure_idle(config));
     return out_;
   }
 
@@ -106,8 +115,7 @@ class Bench {
     fixed_units_ = SIZE_MAX;
     plan.data.heldout.clear();
     config.encryption.eval_tiles = 0;
-    (config.has_head() ? config.head.tokens : config.training.max_hospital_tokens) =
-        federation::stored_tokens(plan.data.train);
+    config.set_token_bound(federation::stored_tokens(plan.data.train));
     config.evaluation.only = false;
     return open_site(std::move(config), std::move(plan));
   }
@@ -127,11 +135,10 @@ class Bench {
                   : hospital->config().token_bound());
     const Stopwatch features;
     HIPPOCRYPT_TRY_VOID(hospital->prepare_states(*oracle_, {}));
-    out_.token_seconds = features.seconds() / tokens;
-    out_.token_processor_seconds = features.processor() / tokens;
+    out_.token = features.timing() * (1 / tokens);
     HIPPOCRYPT_TRY_VOID(time_head_step(*hospital));
     out_.hospital_bytes = peak_resident_bytes() - std::min(peak_resident_bytes(), out_.base_bytes);
-    return options_.config.trains_lora() ? Status{} : measure_idle(options_.config);
+    return {};
   }
 
   /// Gives an output adapter as many tokens as it can have, and returns its first step on the rows.
@@ -156,11 +163,10 @@ class Bench {
     const double batch = options_.plan.params.sampling_rate *
                          static_cast<double>(federation::stored_tokens(options_.plan.data.train));
     const double share = static_cast<double>(hospital.config().token_bound()) / batch;
-    out_.step_seconds = out_.head_seconds = step.seconds() - work + work / share;
-    out_.step_processor_seconds = out_.head_processor_seconds =
-        out_.head_seconds * step.processor() / step.seconds();
+    const Timing taken = step.timing();
+    out_.row_step = taken * ((taken.seconds - work + work / share) / taken.seconds);
     out_.steps = 1;
-    if (!options_.config.trains_lora()) out_.share = std::min(1.0, share);
+    out_.share = std::min(1.0, share);
     return {};
   }
 
@@ -175,9 +181,11 @@ class Bench {
         2 * frozen_values(local_.model->config) * static_cast<double>(step_tokens(config));
     if (share < 1 && products >= surely_short) {
       HIPPOCRYPT_TRY_VOID(measure(small));
-      if (out_.step_seconds / share >= options_.seconds - all.seconds()) {
+      if (out_.model_step.seconds / share >= options_.seconds - all.seconds()) {
         out_.share = share;
-        scale();
+        out_.model_step = out_.model_step * (1 / share);
+        out_.hospital_bytes =
+            static_cast<std::uint64_t>(static_cast<double>(out_.hospital_bytes) / share);
         return {};
       }
     }
@@ -192,9 +200,9 @@ class Bench {
     const double affordable = options_.seconds / small.seconds;
     fixed_units_ = static_cast<std::size_t>(std::clamp(affordable, least_timed_units, 1e9));
     HIPPOCRYPT_TRY_VOID(measure(options_.config));
-    const TimedStep large{timed_tokens_, out_.step_seconds};
-    out_.step_seconds = step_seconds_for(options_.batch_tokens, small, large);
-    out_.step_processor_seconds *= out_.step_seconds / large.seconds;
+    const TimedStep large{timed_tokens_, out_.model_step.seconds};
+    out_.model_step =
+        out_.model_step * (step_seconds_for(options_.batch_tokens, small, large) / large.seconds);
     out_.share = std::min(1.0, large.tokens / options_.batch_tokens);
     return {};
   }
@@ -241,7 +249,7 @@ class Bench {
     HIPPOCRYPT_TRY_VOID(take_steps(config, *hospital));
     HIPPOCRYPT_TRY_VOID(evaluate(config, *hospital));
     out_.hospital_bytes = peak_resident_bytes() - std::min(peak_resident_bytes(), out_.base_bytes);
-    return measure_idle(config);
+    return {};
   }
 
   Result<std::unique_ptr<federation::LocalSite>> make_site(const FederationConfig& config,
@@ -249,7 +257,8 @@ class Bench {
     federation::LocalPlan plan = options_.plan;
     plan.data.heldout.resize(std::min(most_heldout, plan.data.heldout.size()));
     FederationConfig apart = config;
-    if (config.trains_lora()) apart.head.rounds = 0;  // Its first step is then one of LoRA.
+    // Its first step then passes the model.
+    if (federation::Parts{config}.model_stage()) apart.head.rounds = 0;
     apart.training.hidden_states = federation::StateKeeping::recompute;
     if (skipped_blocks(options_.config, local_.model->config) > 0 || caches_inputs(config)) {
       keep_states_of_one_lot(apart, plan);
@@ -329,8 +338,7 @@ class Bench {
              all.seconds() * (1 + 1 / static_cast<double>(out_.steps)) < options_.seconds / 3);
     timed_tokens_ =
         std::max(1.0, static_cast<double>(all_tokens) / static_cast<double>(out_.steps));
-    out_.step_seconds = all.seconds() / static_cast<double>(out_.steps);
-    out_.step_processor_seconds = all.processor() / static_cast<double>(out_.steps);
+    out_.model_step = all.timing() * (1 / static_cast<double>(out_.steps));
     return {};
   }
 
@@ -339,17 +347,8 @@ class Bench {
     const Stopwatch watch;
     HIPPOCRYPT_TRY_VOID(
         heldout_loss_of(hospital, hospital.start_values(), federation::WorkKind::loss_before, {}));
-    out_.evaluation_seconds = watch.seconds();
-    out_.evaluation_processor_seconds = watch.processor();
+    out_.evaluation = watch.timing();
     return {};
-  }
-
-  /// To a step of all its tokens.
-  void scale() {
-    out_.step_seconds /= out_.share;
-    out_.step_processor_seconds /= out_.share;
-    out_.hospital_bytes =
-        static_cast<std::uint64_t>(static_cast<double>(out_.hospital_bytes) / out_.share);
   }
 
   const CalibrationOptions& options_;
@@ -363,11 +362,6 @@ class Bench {
 };
 
 }  // namespace
-
-std::size_t step_tokens(const FederationConfig& config) {
-  const auto room = federation::step_room(config.training, config.encryption);
-  return room.passes * room.pass_tokens;
-}
 
 Result<Calibration> calibrate(const CalibrationOptions& options) { return Bench{options}.run(); }
 

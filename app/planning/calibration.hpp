@@ -12,9 +12,6 @@
 
 namespace hippocrypt::app {
 
-/// Returns the tokens that every step sends to a blind server, whatever its batch holds.
-std::size_t step_tokens(const federation::FederationConfig& config);
-
 struct CalibrationOptions {
   federation::FederationConfig config;
   std::size_t hospital = 0;           ///< which of config.hospitals
@@ -25,22 +22,26 @@ struct CalibrationOptions {
   double batch_tokens = 0;            ///< of the step whose time is wanted, where compute is local
 };
 
+struct Timing {
+  double seconds = 0, processor_seconds = 0;
+
+  Timing operator*(double factor) const { return {seconds * factor, processor_seconds * factor}; }
+};
+
 /// Of one hospital that has the machine to itself.
 struct Calibration {
-  double set_up_seconds = 0;  ///< weights opened and hints made
-  double site_seconds = 0;    ///< its notes read and its ledger opened
-  double step_seconds = 0, step_processor_seconds = 0;
-  double evaluation_seconds = 0, evaluation_processor_seconds = 0;
-  std::uint64_t steps = 0;       ///< how many were measured
-  double share = 1;              ///< of a step's tokens that were; below 1 the figures are scaled
-  std::uint64_t base_bytes = 0;  ///< resident before the hospital was set up
+  double set_up_seconds = 0;      ///< weights opened and hints made
+  double site_seconds = 0;        ///< its notes read and its ledger opened
+  Timing token, row_step;         ///< of storing one token's rows, and of a step that reads them
+  Timing model_step, evaluation;  ///< of those that pass the model
+  std::uint64_t steps = 0;        ///< how many were measured
+  double share = 1;               ///< of a step's tokens that were; below 1 the figures are scaled
+  std::uint64_t base_bytes = 0;   ///< resident before the hospital was set up
   std::uint64_t hospital_bytes = 0;  ///< that it took at its peak
   std::uint64_t idle_bytes = 0;      ///< that one holds which waits for its turn
-  /// With a head, these time one token's features and one of its steps. The step above is then of
-  /// the run's last phase.
-  double token_seconds = 0, token_processor_seconds = 0;
-  double head_seconds = 0, head_processor_seconds = 0;
-  bool is_reused = false;  ///< an earlier plan has measured all this (recent_timing.hpp)
+  bool is_reused = false;            ///< an earlier plan has measured all this (recent_timing.hpp)
+
+  const Timing& last_step() const { return model_step.seconds > 0 ? model_step : row_step; }
 };
 
 /// Errors: those of opening the model, of OracleSession, LocalSite and LocalTrainer; limit_exceeded

@@ -7,9 +7,9 @@
 #include "base/folder_entries.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_model.hpp"
-#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/inputs/input_files.hpp"
 #include "federation/common/activated_run.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/plan/memory_forecast.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -33,7 +33,8 @@ std::uint64_t model_disk_bytes(const federation::FederationConfig& config,
   bytes += counts.total() + counts.client() * sizeof(float);
   const auto verdict = forecast_verdict(config);
   const bool has_verdict =
-      verdict ? verdict->obstacle.empty() : !config.task.labels.empty() || config.has_head();
+      verdict ? verdict->obstacle.empty()
+              : !config.task.labels.empty() || !federation::Parts{config}.readout().generates;
   const bool packs = has_verdict || encryption.blocks_at_server(shape->blocks) < shape->blocks;
   return bytes + (packs ? model::packed_model_bytes(shape) : 0);
 }
@@ -46,8 +47,9 @@ DiskForecast forecast_disk(const federation::FederationConfig& config,
   DiskForecast out{.model = model_disk_bytes(config, shape),
                    .hints = stored.hint_bytes,
                    .run = adapter_copies * stored.trained_values * sizeof(float)};
-  if (config.uses_features()) {
-    out.states = federation::feature_file_bytes(stored.feature_rows, shape);
+  if (const auto rows = federation::Parts{config}.stored_rows()) {
+    out.states = rows->file_bytes(stored.feature_rows, shape);
+    out.states_name = rows->name;
     return out;
   }
   const std::size_t skipped = skipped_blocks(config, shape);
@@ -61,11 +63,10 @@ DiskForecast forecast_disk(const federation::FederationConfig& config,
   return out;
 }
 
-std::string DiskForecast::text(bool has_head) const {
-  const auto size = [](std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); };
+std::string DiskForecast::text() const {
   return fmt::format("{} for one hospital ({} for the model, {} for hints, {} for {})",
-                     size(total()), size(model), size(hints), size(states),
-                     has_head ? "features" : "hidden states");
+                     bytes_text(total()), bytes_text(model), bytes_text(hints), bytes_text(states),
+                     states_name);
 }
 
 nlohmann::ordered_json to_json(const DiskForecast& disk) {

@@ -11,11 +11,12 @@ namespace hippocrypt::app {
 struct DiskForecast {
   std::uint64_t model = 0;  ///< includes its converted forms in the cache
   std::uint64_t hints = 0;
-  std::uint64_t states = 0;  ///< hidden states or features
-  std::uint64_t run = 0;     ///< the journal, checkpoints and adapters
+  std::uint64_t states = 0;  ///< of the notes
+  const char* states_name = "hidden states";
+  std::uint64_t run = 0;  ///< the journal, checkpoints and adapters
 
   std::uint64_t total() const { return model + hints + states + run; }
-  std::string text(bool has_head) const;
+  std::string text() const;
 };
 
 struct StoredAmounts {

@@ -7,10 +7,8 @@
 
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
-#include "app/planning/head_plan.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "base/text_table.hpp"
-#include "federation/client/training/lot_packing.hpp"
 #include "federation/common/training_size.hpp"
 
 namespace hippocrypt::app {
@@ -26,19 +24,6 @@ double epochs_of(const FederationConfig& config) {
   return federation::TrainingSize::of(config).value_or(federation::TrainingSize{}).epochs;
 }
 
-/// Scales the time of the planned steps. A blind server computes a step's whole token capacity.
-std::optional<double> effort_seconds(const RunPlan& plan, const FederationConfig& other) {
-  if (!plan.calibration) return std::nullopt;
-  if (plan.config.uses_features())
-    return plan.seconds_beside_rounds() + phase_seconds(plan, other).sum();
-  const auto work = [&plan](const FederationConfig& config) {
-    if (!plan.config.encryption.uses_server()) return epochs_of(config);
-    return static_cast<double>(all_steps(config) * step_tokens(config));
-  };
-  return plan.seconds_beside_rounds() +
-         plan.config.run.rounds * plan.round_seconds() * work(other) / work(plan.config);
-}
-
 }  // namespace
 
 std::string efforts_text(const RunPlan& plan) {
@@ -52,7 +37,7 @@ std::string efforts_text(const RunPlan& plan) {
                    {"time", Align::right}}};
   for (const FederationConfig& config : plan.efforts) {
     const bool is_chosen = config.training.effort == plan.config.training.effort;
-    const std::optional<double> seconds = effort_seconds(plan, config);
+    const std::optional<double> seconds = plan.seconds_of(config);
     table.add_row({std::string{to_string(config.training.effort)} + (is_chosen ? " (chosen)" : ""),
                    std::to_string(all_steps(config)), figure_text(config.batch_size(), 0),
                    figure_text(epochs_of(config) * plan.text_per_epoch, 1),
@@ -76,7 +61,7 @@ nlohmann::ordered_json efforts_json(const RunPlan& plan) {
                        {"epochs", epochs_of(config)},
                        {"noise_multiplier", config.privacy.noise_multiplier},
                        {"remaining_noise", run_noise(config)},
-                       {"run_seconds", or_null(effort_seconds(plan, config))}});
+                       {"run_seconds", or_null(plan.seconds_of(config))}});
   }
   return efforts;
 }
@@ -84,7 +69,7 @@ nlohmann::ordered_json efforts_json(const RunPlan& plan) {
 std::optional<LearningAdvice> advice_for_notes(const RunPlan& plan) {
   const federation::PrivacyConfig& privacy = plan.config.privacy;
   if (!plan.advice || plan.command == PlannedFor::join) return std::nullopt;
-  const double found = std::max(1.0, std::round(plan.work.units / privacy.sampling_rate));
+  const double found = std::max(1.0, std::round(plan.units));
   if (found >= static_cast<double>(privacy.patients) / 2) return std::nullopt;
   return learning_advice(plan.config, static_cast<std::uint32_t>(found));
 }

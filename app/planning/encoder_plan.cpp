@@ -147,7 +147,6 @@ class EncoderForecast {
   }
 
   std::string text() const {
-    const auto size = [](std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); };
     const char* const untimed = is_remote() ? "depends on the network and the blind server"
                                             : "not measured (--no-calibration)";
     TextTable table{{{"what", Align::left}, {"forecast", Align::left}}};
@@ -156,15 +155,15 @@ class EncoderForecast {
     table.add_row({"compute backend", encryption().backend_name()});
     table.add_row({"time", out_.seconds ? duration_text(*out_.seconds) : untimed});
     table.add_row(
-        {"memory", size(out_.peak_memory_bytes) +
+        {"memory", bytes_text(out_.peak_memory_bytes) +
                        (out_.seconds ? ", measured" : ", from the model's shape") +
                        (encryption().engine.is_external() ? ", without the worker" : "")});
     if (encryption().uses_server()) {
-      table.add_row({"hints", size(traffic_.setup.down) + ", once for each hospital"});
-      table.add_row(
-          {"traffic", fmt::format("{} up and {} down, which take {} at {:g} Mbit/s",
-                                  size(traffic_.products.up), size(traffic_.products.down),
-                                  duration_text(link_seconds()), megabits())});
+      table.add_row({"hints", bytes_text(traffic_.setup.down) + ", once for each hospital"});
+      table.add_row({"traffic", fmt::format("{} up and {} down, which take {} at {:g} Mbit/s",
+                                            bytes_text(traffic_.products.up),
+                                            bytes_text(traffic_.products.down),
+                                            duration_text(link_seconds()), megabits())});
     } else {
       table.add_row({"traffic", "none"});
     }
@@ -174,22 +173,19 @@ class EncoderForecast {
   }
 
   nlohmann::ordered_json json(const std::vector<Notice>& warnings) const {
-    const auto both_ways = [](const federation::Traffic& bytes) {
-      return nlohmann::ordered_json{{"up", bytes.up}, {"down", bytes.down}};
-    };
-    return {
-        {"run", inputs_.config.run.name},
-        {"command", "inference"},
-        {"rounds", 0},
-        {"oracle", encryption().backend_name()},
-        {"notes", notes_},
-        {"windows", windows_},
-        {"tokens", tokens_},
-        {"hospitals", nlohmann::ordered_json::array()},
-        {"server", {{"setup", both_ways(traffic_.setup)}, {"run", both_ways(traffic_.products)}}},
-        {"memory", {{"peak_bytes", out_.peak_memory_bytes}}},
-        {"time", {{"run_seconds", or_null(out_.seconds)}, {"link_seconds", link_seconds()}}},
-        {"notices", notices_json(warnings)}};
+    return {{"run", inputs_.config.run.name},
+            {"command", "inference"},
+            {"rounds", 0},
+            {"oracle", encryption().backend_name()},
+            {"notes", notes_},
+            {"windows", windows_},
+            {"tokens", tokens_},
+            {"hospitals", nlohmann::ordered_json::array()},
+            {"server",
+             {{"setup", traffic_json(traffic_.setup)}, {"run", traffic_json(traffic_.products)}}},
+            {"memory", {{"peak_bytes", out_.peak_memory_bytes}}},
+            {"time", {{"run_seconds", or_null(out_.seconds)}, {"link_seconds", link_seconds()}}},
+            {"notices", notices_json(warnings)}};
   }
 
   PlanInputs inputs_;

@@ -5,12 +5,14 @@
 #include "app/common/quantities.hpp"
 #include "app/planning/gpu_memory.hpp"
 #include "app/planning/run_plan.hpp"
+#include "federation/common/parts/parts.hpp"
+#include "model/core/weights.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 // These are assumptions, which app/planning/README.md states.
-constexpr double gpu_flops = 30e12, core_flops = 0.1e12;
+constexpr double gpu_flops = 30e12;
 constexpr double launch_seconds_per_layer = 0.004, worker_start_seconds = 30;
 constexpr double gradient_bytes_per_second = 1e9, noise_seconds_per_value = 50e-9;
 
@@ -22,20 +24,23 @@ struct GpuForecast {
 std::optional<GpuForecast> forecast_gpu(const RunPlan& plan) {
   double steps = 0;
   for (const auto& hospital : plan.hospitals) steps += static_cast<double>(hospital.budget.steps);
-  if (steps == 0 || plan.config.uses_features() || plan.config.encryption.engine.is_external())
+  if (steps == 0 || federation::Parts{plan.config}.stored_rows() ||
+      plan.config.encryption.engine.is_external())
     return std::nullopt;
-  const StepWork& work = plan.work;
+  const auto weights = static_cast<double>(model::parameter_counts(plan.shape).total());
+  const double rate = plan.config.privacy.sampling_rate;
   const auto values = static_cast<double>(plan.values);
   // The forward and the backward pass each multiply and add once for every weight.
-  const double flops = 4 * work.weights * work.tokens;
-  const double step =
-      std::max(flops / gpu_flops, work.sequences * work.layers * launch_seconds_per_layer) +
-      work.units * values * sizeof(float) / gradient_bytes_per_second +
-      values * noise_seconds_per_value;
+  const double flops = 4 * weights * plan.batch_tokens;
+  const double step = std::max(flops / gpu_flops, rate * plan.tokens.sequences *
+                                                      static_cast<double>(plan.shape->blocks) *
+                                                      launch_seconds_per_layer) +
+                      rate * plan.units * values * sizeof(float) / gradient_bytes_per_second +
+                      values * noise_seconds_per_value;
   const double without = plan.calibration
-                             ? plan.run_seconds() - plan.seconds_beside_rounds()
-                             : steps * flops / (core_flops * static_cast<double>(plan.processors));
-  return GpuForecast{worker_start_seconds + steps * step, without, 2 * work.weights};
+                             ? plan.phase_seconds(plan.config, plan.allowed_rounds()).model_steps
+                             : steps * plan.modelled_time(plan.config).step;
+  return GpuForecast{worker_start_seconds + steps * step, without, 2 * weights};
 }
 
 /// Returns the run's engine, or the usual choice for a GPU if it has none.
@@ -47,9 +52,9 @@ federation::EngineConfig engine_on_gpu(const RunPlan& plan) {
 
 std::string gpu_memory_text(const RunPlan& plan, const char* label) {
   federation::EngineConfig engine = engine_on_gpu(plan);
-  const auto memory = forecast_gpu_memory(plan.config, engine);
+  const auto memory = forecast_gpu_memory(plan.config, plan.shape, engine);
   engine.gradient_checkpointing = true;
-  const auto least = forecast_gpu_memory(plan.config, engine);
+  const auto least = forecast_gpu_memory(plan.config, plan.shape, engine);
   if (!memory || !least) return {};
   std::string text = fmt::format(
       "{:10}the worker's tensors need about {} in {}, by an estimate (docs/how-to/gpu.md):\n"
@@ -86,7 +91,7 @@ nlohmann::ordered_json gpu_json(const RunPlan& plan) {
 
 nlohmann::ordered_json gpu_memory_json(const RunPlan& plan) {
   const federation::EngineConfig engine = engine_on_gpu(plan);
-  const auto memory = forecast_gpu_memory(plan.config, engine);
+  const auto memory = forecast_gpu_memory(plan.config, plan.shape, engine);
   if (!memory) return nullptr;
   return {{"precision", to_string(engine.precision)},
           {"tokens", memory->tokens},

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/adapter/run_shape.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/files/open_weights.hpp"
 
 namespace hippocrypt::app {
@@ -64,13 +64,13 @@ double device_weight_bytes(const model::ModelConfig& shape, std::size_t bytes, b
 }  // namespace
 
 Result<GpuMemory> forecast_gpu_memory(const federation::FederationConfig& config,
+                                      const model::ModelConfig& shape,
                                       const federation::EngineConfig& engine) {
-  HIPPOCRYPT_TRY(const auto shape, open_run_shape(config));
   HIPPOCRYPT_TRY(const auto targets, federation::adapter_targets(config.adapter, shape));
   const bool is_fp32 = engine.precision == federation::Precision::fp32;
   const bool is_nf4 = engine.precision == federation::Precision::nf4;
-  const std::size_t bytes = is_fp32 ? fp32_bytes : 2, used = config.layers_used(shape->blocks);
-  const std::size_t layers = config.trains_lora() ? used - config.adapter.first_block(used) : 0;
+  const std::size_t bytes = is_fp32 ? fp32_bytes : 2;
+  const std::size_t layers = federation::Parts{config}.adapted_layers(shape->blocks);
   const std::size_t tokens =
       std::min<std::size_t>(config.training.max_note_tokens, shape->max_context);
   const LoraLayerValues lora = lora_layer_values(config.adapter, shape, targets, is_fp32);

@@ -2,6 +2,7 @@
 // Forecasts the memory that the PyTorch worker takes on its device to train on one sequence.
 
 #include "federation/common/federation_config.hpp"
+#include "model/core/config.hpp"
 
 namespace hippocrypt::app {
 
@@ -18,8 +19,9 @@ struct GpuMemory {
 };
 
 /// Assumes an attention kernel whose memory is linear in the tokens. `engine` replaces that of
-/// `config`. Errors: those of open_config and adapter_targets.
+/// `config`. Errors: those of adapter_targets.
 Result<GpuMemory> forecast_gpu_memory(const federation::FederationConfig& config,
+                                      const model::ModelConfig& shape,
                                       const federation::EngineConfig& engine);
 
 }  // namespace hippocrypt::app

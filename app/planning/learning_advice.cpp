@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "app/settings/noise_limits.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/secagg/common/params.hpp"
 
 namespace hippocrypt::app {
@@ -43,7 +44,8 @@ std::string remedies(const FederationConfig& config) {
     text += fmt::format(" With {1} noise, about {0:.0f} hospitals of this size are enough.",
                         hospitals, to_string(config.privacy.noise));
   }
-  if (!config.uses_features() && config.training.effort != federation::Effort::thorough) {
+  if (!federation::Parts{config}.stored_rows() &&
+      config.training.effort != federation::Effort::thorough) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
   }
   text += noise_limits(config).remedy;

@@ -27,10 +27,6 @@ ordered_json derived_json(const RunPlan& plan) {
   return settings;
 }
 
-ordered_json to_json(const Traffic& traffic) {
-  return {{"up", traffic.up}, {"down", traffic.down}};
-}
-
 ordered_json to_json(const std::optional<federation::AccountCheck>& account) {
   if (!account) return nullptr;
   return {{"is_new", account->is_new}, {"others", account->others}, {"refusal", account->refusal}};
@@ -39,12 +35,12 @@ ordered_json to_json(const std::optional<federation::AccountCheck>& account) {
 ordered_json time_json(const RunPlan& plan) {
   if (!plan.calibration) return nullptr;
   const Calibration& calibration = *plan.calibration;
-  return {{"run_seconds", plan.run_seconds()},
-          {"round_seconds", plan.round_seconds()},
+  return {{"run_seconds", or_null(plan.run_seconds())},
+          {"round_seconds", plan.round_seconds(calibration)},
           {"set_up_seconds", calibration.set_up_seconds},
-          {"step_seconds", calibration.step_seconds},
-          {"step_processor_seconds", calibration.step_processor_seconds},
-          {"evaluation_seconds", calibration.evaluation_seconds},
+          {"step_seconds", calibration.last_step().seconds},
+          {"step_processor_seconds", calibration.last_step().processor_seconds},
+          {"evaluation_seconds", calibration.evaluation.seconds},
           {"measured_steps", calibration.steps},
           {"measured_share", calibration.share},
           {"processors", plan.processors}};
@@ -63,7 +59,7 @@ ordered_json secagg_json(const RunPlan& plan) {
 ordered_json network_json(const RunPlan& plan) {
   if (plan.is_alone() && !plan.config.encryption.uses_server()) return nullptr;
   const Traffic round = plan.network_round(plan.hospitals.front());
-  ordered_json out{{"step_tokens", step_tokens(plan.config)}, {"round", to_json(round)}};
+  ordered_json out{{"step_tokens", step_tokens(plan.config)}, {"round", traffic_json(round)}};
   out["round_seconds_at_100_mbit"] =
       federation::seconds_on_link(round, federation::usual_link_rate);
   return out;
@@ -84,20 +80,24 @@ ordered_json memory_json(const RunPlan& plan) {
 
 }  // namespace
 
+ordered_json traffic_json(const Traffic& traffic) {
+  return {{"up", traffic.up}, {"down", traffic.down}};
+}
+
 ordered_json plan_json(const RunPlan& plan) {
   ordered_json hospitals = ordered_json::array();
   Traffic products, aggregator;
   for (const auto& hospital : plan.hospitals) {
     products += plan.server_products(hospital);
     aggregator += plan.aggregator_total(hospital);
-    hospitals.push_back(
-        {{"name", hospital.name},
-         {"server_run", to_json(plan.server_products(hospital))},
-         {"aggregator_round", to_json(plan.is_alone() ? Traffic{} : hospital.aggregator.round)},
-         {"aggregator_run", to_json(plan.aggregator_total(hospital))},
-         {"privacy", planned_budget_json(hospital.budget)},
-         {"account", to_json(hospital.account)},
-         {"warnings", texts_of(hospital.warnings)}});
+    hospitals.push_back({{"name", hospital.name},
+                         {"server_run", traffic_json(plan.server_products(hospital))},
+                         {"aggregator_round",
+                          traffic_json(plan.is_alone() ? Traffic{} : hospital.aggregator.round)},
+                         {"aggregator_run", traffic_json(plan.aggregator_total(hospital))},
+                         {"privacy", planned_budget_json(hospital.budget)},
+                         {"account", to_json(hospital.account)},
+                         {"warnings", texts_of(hospital.warnings)}});
   }
   return {{"run", plan.config.run.name},
           {"command", to_string(plan.command)},
@@ -113,17 +113,17 @@ ordered_json plan_json(const RunPlan& plan) {
           {"advice", advice_json(plan.advice)},
           {"advice_for_notes", advice_json(advice_for_notes(plan))},
           {"server",
-           {{"setup", to_json(plan.server.setup)},
-            {"preparation", to_json(plan.server.preparation)},
-            {"preparation_hints", to_json(plan.server.preparation_hints)},
-            {"step", to_json(plan.server.step)},
-            {"step_hints", to_json(plan.server.step_hints)},
-            {"round", to_json(plan.server_round())},
-            {"evaluation", to_json(plan.server.evaluation)},
+           {{"setup", traffic_json(plan.server.setup)},
+            {"preparation", traffic_json(plan.server.preparation)},
+            {"preparation_hints", traffic_json(plan.server.preparation_hints)},
+            {"step", traffic_json(plan.server.step)},
+            {"step_hints", traffic_json(plan.server.step_hints)},
+            {"round", traffic_json(plan.server_round())},
+            {"evaluation", traffic_json(plan.server.evaluation)},
             {"padding", plan.padding},
             {"all_layers_bytes", plan.all_layers_bytes},
-            {"run", to_json(products)}}},
-          {"aggregator", {{"run", to_json(aggregator)}}},
+            {"run", traffic_json(products)}}},
+          {"aggregator", {{"run", traffic_json(aggregator)}}},
           {"network", network_json(plan)},
           {"placement", plan.placement ? placement_json(*plan.placement) : nullptr},
           {"evaluation", plan.evaluation ? plan.evaluation->json() : nullptr},

@@ -30,12 +30,6 @@ std::string planned_bytes_text(std::uint64_t bytes) {
   return fmt::format("{:.2f} kB", value / 1e3);
 }
 
-std::string seconds_text(double seconds) {
-  if (seconds >= 5400) return fmt::format("{:.1f} h", seconds / 3600);
-  if (seconds >= 90) return fmt::format("{:.1f} min", seconds / 60);
-  return fmt::format("{:.1f} s", seconds);
-}
-
 std::string traffic_table(const RunPlan& plan) {
   TextTable table{{{"hospital"},
                    {"to the server per round", Align::right},
@@ -146,7 +140,7 @@ std::string network_text(const RunPlan& plan) {
       "between machines, a round of one hospital takes {} up and {} down including TLS: {} at {:g} "
       "Mbit/s\n",
       planned_bytes_text(round.up), planned_bytes_text(round.down),
-      seconds_text(federation::seconds_on_link(round, federation::usual_link_rate)),
+      duration_text(federation::seconds_on_link(round, federation::usual_link_rate)),
       federation::usual_link_rate.up);
   if (!plan.is_alone()) {
     text +=
@@ -155,7 +149,7 @@ std::string network_text(const RunPlan& plan) {
   }
   if (!plan.calibration || step.both() == 0) return text;
   const auto rate = federation::link_rate(
-      round, plan.config.run.steps_per_round * plan.calibration->step_seconds);
+      round, plan.config.run.steps_per_round * plan.calibration->last_step().seconds);
   return text + fmt::format(
                     "          {:.0f} Mbit/s up and {:.0f} down transfer a round as fast as one "
                     "hospital computes it here\n",
@@ -189,7 +183,7 @@ std::string memory_text(const RunPlan& plan) {
 std::string machine_text(const RunPlan& plan) {
   std::string text = fmt::format("memory:   {} at the peak in one process ({})\n",
                                  planned_bytes_text(plan.peak_bytes()), memory_text(plan));
-  text += "disk:     " + plan.disk.text(plan.config.has_head()) + '\n';
+  text += "disk:     " + plan.disk.text() + '\n';
   if (plan.verdict) text += "verdict:  " + plan.verdict->text() + '\n';
   if (!plan.calibration) {
     const char* lead = plan.placement ? "only the table's estimate: " : "unknown: ";
@@ -198,15 +192,15 @@ std::string machine_text(const RunPlan& plan) {
   const Calibration& calibration = *plan.calibration;
   text += fmt::format(
       "time:     {} on this machine's {} processors, including {} of set-up; {} per round\n",
-      seconds_text(plan.run_seconds()), plan.processors, seconds_text(calibration.set_up_seconds),
-      seconds_text(plan.round_seconds()));
+      duration_text(plan.run_seconds().value_or(0)), plan.processors,
+      duration_text(calibration.set_up_seconds), duration_text(plan.round_seconds(calibration)));
   text += fmt::format(
       "          measured: {} step{} of one hospital on {} thread{}, {:.3f} s each ({:.3f} s of "
       "processor "
       "time){}\n",
       calibration.steps, calibration.steps == 1 ? "" : "s", plan.hospital_threads(),
-      plan.hospital_threads() == 1 ? "" : "s", calibration.step_seconds,
-      calibration.step_processor_seconds,
+      plan.hospital_threads() == 1 ? "" : "s", calibration.last_step().seconds,
+      calibration.last_step().processor_seconds,
       calibration.share < 1
           ? fmt::format(", scaled up from {:.0f} % of its tokens", 100 * calibration.share)
           : std::string{});

@@ -20,8 +20,6 @@ std::string plan_entry(const char* heading, const std::string& text) {
   return wrap_entry(heading, 10, text);
 }
 
-std::string whole_bytes_text(std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); }
-
 /// Describes the hospital whose budget allows the fewest rounds, or else the one that spends most.
 std::string privacy_forecast(const RunPlan& plan) {
   const HospitalPlan& worst = *std::ranges::min_element(plan.hospitals, {}, [](const auto& one) {
@@ -67,9 +65,9 @@ std::string first_paragraph(const LearningAdvice& advice) {
 std::string traffic_sentence(const RunPlan& plan) {
   const bool has_server = plan.config.encryption.uses_server();
   std::vector<std::string> parts;
-  if (has_server) parts.push_back(whole_bytes_text(plan.server_bytes()) + " with the blind server");
+  if (has_server) parts.push_back(bytes_text(plan.server_bytes()) + " with the blind server");
   if (!plan.is_alone()) {
-    parts.push_back(whole_bytes_text(plan.aggregator_total(plan.hospitals.front()).both()) +
+    parts.push_back(bytes_text(plan.aggregator_total(plan.hospitals.front()).both()) +
                     " with the aggregator");
   }
   if (parts.empty()) return {};
@@ -102,14 +100,14 @@ std::string plan_summary(const RunPlan& plan) {
       text += plan_entry("but:", first_paragraph(*found));
   }
   text += privacy_forecast(plan);
-  text += plan_entry(
-      "time:", plan.calibration ? "About " + duration_text(plan.run_seconds()) + " on this machine."
-                                : "It is unknown: " + plan.calibration_missing + '.');
+  const auto seconds = plan.run_seconds();
+  text += plan_entry("time:", seconds ? "About " + duration_text(*seconds) + " on this machine."
+                                      : "It is unknown: " + plan.calibration_missing + '.');
   text += plan_entry(
       "memory:",
-      whole_bytes_text(plan.peak_bytes()) + " at the peak" +
+      bytes_text(plan.peak_bytes()) + " at the peak" +
           (plan.config.encryption.engine.is_external() ? ", without the PyTorch worker." : "."));
-  text += plan_entry("disk:", whole_bytes_text(plan.disk.total()) + " for a hospital.");
+  text += plan_entry("disk:", bytes_text(plan.disk.total()) + " for a hospital.");
   if (const std::string traffic = traffic_sentence(plan); !traffic.empty())
     text += plan_entry("traffic:", traffic);
   return text + first_warnings(plan) +

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "app/planning/head_plan.hpp"
 #include "app/planning/run_plan.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/training/simulation_workers.hpp"
@@ -61,7 +60,8 @@ std::size_t RunPlan::hospital_threads() const {
   return std::max<std::size_t>(1, processors / at_work());
 }
 
-double RunPlan::seconds_for_all(double seconds, double processor_seconds) const {
+double RunPlan::seconds_for_all(const Timing& alone) const {
+  const auto [seconds, processor_seconds] = alone;
   // Hospitals take turns at one engine.
   if (config.encryption.engine.is_external())
     return static_cast<double>(hospitals.size()) * seconds;
@@ -72,30 +72,51 @@ double RunPlan::seconds_for_all(double seconds, double processor_seconds) const 
   return sites_per_core * static_cast<double>(hospital_threads()) * seconds;
 }
 
-double RunPlan::round_seconds() const {
-  return config.run.steps_per_round *
-         seconds_for_all(calibration->step_seconds, calibration->step_processor_seconds);
+double RunPlan::round_seconds(const Calibration& timed) const {
+  return config.run.steps_per_round * seconds_for_all(timed.last_step());
 }
 
-double RunPlan::seconds_beside_rounds() const {
-  const double cores = static_cast<double>(processors);
-  const double sites = static_cast<double>(hospitals.size());
-  const double evaluation =
-      seconds_for_all(calibration->evaluation_seconds, calibration->evaluation_processor_seconds);
-  return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
-         ((config.uses_features() ? 1 : 2) + computed_evaluations()) * evaluation;
+federation::RunTime RunPlan::modelled_time(federation::FederationConfig other) const {
+  other.encryption.server_blocks = config.encryption.server_blocks;
+  return federation::TimeModel{other, shape, speeds}.of_run(tokens);
 }
 
-double RunPlan::run_seconds() const {
+PhaseSeconds RunPlan::phase_seconds(const federation::FederationConfig& other,
+                                    std::uint32_t rounds) const {
+  if (!calibration) return {};
+  const federation::RunTime own = modelled_time(config), wanted = modelled_time(other);
+  const double preparation = seconds_for_all(calibration->token) * features.tokens;
+  const double step = seconds_for_all(calibration->model_step);
+  double pace = 0;
+  if (own.step > 0) {
+    pace = step / own.step;
+  } else if (own.preparation > 0) {
+    pace = preparation / own.preparation;
+  }
+  const double row_step = seconds_for_all(calibration->row_step) * other.privacy.sampling_rate /
+                          config.privacy.sampling_rate;
+  const double steps = other.run.steps_per_round, on_rows = std::min(rounds, other.head.rounds);
+  return {preparation + pace * (wanted.preparation - own.preparation), on_rows * steps * row_step,
+          (rounds - on_rows) * steps * (step + pace * (wanted.step - own.step))};
+}
+
+std::optional<double> RunPlan::seconds_of(const federation::FederationConfig& other,
+                                          std::optional<std::uint32_t> rounds) const {
+  if (!calibration) return std::nullopt;
+  const PhaseSeconds phases = phase_seconds(other, rounds.value_or(other.run.rounds));
+  const double turns =
+      std::max(1.0, static_cast<double>(hospitals.size()) / static_cast<double>(processors));
+  const std::uint32_t evaluations = run_passes(config, shape).evaluations + computed_evaluations();
+  // The time of a site includes its hidden states and inputs, of which `other` may need fewer.
+  return calibration->set_up_seconds +
+         std::max(0.0, turns * calibration->site_seconds + phases.preparation) + phases.row_steps +
+         phases.model_steps + evaluations * seconds_for_all(calibration->evaluation);
+}
+
+std::uint32_t RunPlan::allowed_rounds() const {
   std::uint32_t rounds = 0;
   for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);
-  if (config.uses_features()) {
-    federation::FederationConfig allowed = config;
-    allowed.run.rounds = rounds;
-    allowed.head.rounds = std::min(rounds, config.head.rounds);
-    return seconds_beside_rounds() + phase_seconds(*this, allowed).sum();
-  }
-  return seconds_beside_rounds() + rounds * round_seconds();
+  return rounds;
 }
 
 std::uint32_t quorum_of_run(const federation::FederationConfig& config) {

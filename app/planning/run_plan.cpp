@@ -10,7 +10,6 @@
 
 #include "app/common/quantities.hpp"
 #include "app/planning/head_plan.hpp"
-#include "app/planning/largest_micro_batch.hpp"
 #include "app/planning/model_forecast.hpp"
 #include "app/planning/placement/local_layers.hpp"
 #include "app/planning/recent_timing.hpp"
@@ -30,8 +29,8 @@
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/secagg/common/configured.hpp"
-#include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "task/config/head_traits.hpp"
@@ -59,9 +58,8 @@ class Outlook {
   Status look() {
     const auto& config = options_.config;
     const auto models = find_dependencies(notes_, planned(options_));
-    const std::string model_path = config.model.path.string();
-    HIPPOCRYPT_TRY(const auto text, model::open_model_text(model_path));
-    HIPPOCRYPT_TRY(const auto shape, open_run_shape(config));
+    HIPPOCRYPT_TRY(const auto text, model::open_model_text(config.model.path.string()));
+    const model::ModelConfig& shape = out_.shape;
     federation::HintStorage hints;
     if (const auto* site = options_.site_file())
       hints = federation::HintStorage::of(site->hospital);
@@ -70,20 +68,13 @@ class Outlook {
       HIPPOCRYPT_TRY_VOID(look_at(i, federation::text_codec(text), shape));
     }
     if (config.encryption.uses_server()) HIPPOCRYPT_TRY_VOID(look_at_server(shape, hints));
-    out_.work.weights = static_cast<double>(model::parameter_counts(shape).total());
-    if (config.trains_lora() && adapted_tokens_ > 0)
+    if (federation::Parts{config}.model_stage() && adapted_tokens_ > 0)
       out_.text_per_epoch = epoch_tokens_ / static_cast<double>(adapted_tokens_);
-    out_.work.layers = static_cast<double>(shape->blocks);
-    out_.work.tokens = batch_tokens();
-    if (options_.other_kind) {
-      out_.run_work = work_of_run(config, shape, epoch_);
-      out_.other_kind_work = work_of_run(*options_.other_kind, shape, epoch_);
-    }
+    if (out_.features.tokens > 0) out_.tokens.prepared = out_.features.tokens;
     if (config.head.rounds > 0 && config.encryption.uses_server())
       out_.features.tokens = static_cast<double>(sent_feature_tokens(config, shape));
-    out_.features.disk_bytes = federation::feature_file_bytes(out_.features.most_rows, shape);
     out_.memory =
-        federation::forecast_memory(config, shape, largest_pass_, out_.features.most_rows);
+        federation::forecast_memory(config, shape, largest_unit_, out_.features.most_rows);
     out_.disk =
         forecast_disk(config, shape,
                       {.tokens = static_cast<std::uint64_t>(stored_tokens_) / out_.hospitals.size(),
@@ -117,14 +108,14 @@ class Outlook {
   Result<Calibration> time_steps() const {
     const CachedValue recent = recent_timing(
         options_.config, fmt::format("steps {} {} {}", to_hex(first_plan_->data.fingerprint),
-                                     out_.hospital_threads(), batch_tokens()));
+                                     out_.hospital_threads(), out_.batch_tokens));
     if (auto known = recent.load<Calibration>()) {
       known->is_reused = true;
       return *known;
     }
     HIPPOCRYPT_TRY(auto timed,
                    calibrate({options_.config, planned(options_).front(), *first_plan_,
-                              out_.hospital_threads(), 8, options_.scratch, batch_tokens()}));
+                              out_.hospital_threads(), 8, options_.scratch, out_.batch_tokens}));
     timed.site_seconds += first_plan_seconds_;
     // An engine is another program, whose changes would go unnoticed.
     if (!options_.config.encryption.engine.is_external()) recent.store(timed);
@@ -132,16 +123,12 @@ class Outlook {
   }
 
  private:
-  /// Returns the expected tokens of a batch, as the mean over the hospitals.
-  double batch_tokens() const { return batch_tokens_ / static_cast<double>(out_.hospitals.size()); }
-
   /// Finds the share of padding, and what it would cost to do without kept states.
   Status look_at_server(const model::ModelConfig& shape, const federation::HintStorage& hints) {
     const auto& config = options_.config;
-    const auto room = federation::step_room(config.training, config.encryption);
     const double stored = stored_tokens_ / static_cast<double>(out_.hospitals.size());
-    double used = batch_tokens() / static_cast<double>(room.passes * room.pass_tokens);
-    if (!config.trains_lora()) {
+    double used = out_.batch_tokens / static_cast<double>(step_tokens(config));
+    if (!federation::Parts{config}.model_stage()) {
       used = stored / static_cast<double>(feature_passes(config) * feature_pass_tokens(config));
     } else if (!steps_ask_server(config, shape)) {
       used = stored / static_cast<double>(sent_state_tokens(config));
@@ -175,23 +162,12 @@ class Outlook {
     if (!first_plan_) first_plan_seconds_ = seconds_since(began);
     out_.values = model::trainable_count(shape, plan.adapter.config(),
                                          federation::trainable_of(config.adapter.mode));
-    largest_pass_ = std::max(largest_pass_, largest_micro_batch(config, shape, plan));
-    const auto room = federation::step_room(config.training, config.encryption);
-    batch_tokens_ +=
-        std::min(plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens()),
-                 static_cast<double>(room.lot_capacity()));
-    stored_tokens_ += static_cast<double>(federation::stored_tokens(plan.data.train) +
-                                          federation::DataUnit{plan.data.heldout}.token_count());
-    for (const federation::DataUnit& unit : plan.data.train)
-      adapted_tokens_ += unit.adapted_tokens();
-    epoch_tokens_ += static_cast<double>(plan.data.training_tokens());
-    count_sequences(plan);
-    count_features(config, plan.data, planned(options_).size(), out_.features);
+    count_tokens(plan);
     notices.append_range(plan.data.report.warnings);
     HospitalPlan found{config.hospitals[hospital].name, std::move(notices), {}, {}};
     // Only a real link pays for padding, and `init` has fitted the steps of an internal run.
-    if (options_.site_file() != nullptr && !config.privacy.is_internal && config.trains_lora() &&
-        steps_ask_server(config, shape)) {
+    if (options_.site_file() != nullptr && !config.privacy.is_internal &&
+        federation::Parts{config}.model_stage() && steps_ask_server(config, shape)) {
       if (auto padded = step_padding_warning(config, plan.data.train))
         found.warnings.push_back(std::move(*padded));
     }
@@ -210,15 +186,26 @@ class Outlook {
     return {};
   }
 
-  void count_sequences(const federation::LocalPlan& plan) {
-    const std::size_t hospitals = options_.site ? 1 : options_.config.hospitals.size();
-    const double share = plan.params.sampling_rate / static_cast<double>(hospitals);
-    for (const federation::DataUnit& unit : plan.data.train) {
-      out_.work.units += share;
+  void count_tokens(const federation::LocalPlan& plan) {
+    const auto& config = options_.config;
+    const federation::HospitalData& data = plan.data;
+    const std::size_t hospitals = planned(options_).size();
+    const double weight = 1 / static_cast<double>(hospitals);
+    const auto epoch = static_cast<double>(data.training_tokens());
+    const auto room = federation::step_room(config.training, config.encryption);
+    out_.batch_tokens += weight * std::min(plan.params.sampling_rate * epoch,
+                                           static_cast<double>(room.lot_capacity()));
+    out_.units += weight * static_cast<double>(data.train.size());
+    out_.tokens.add(data, weight);
+    count_features(config, data, hospitals, out_.features);
+    epoch_tokens_ += epoch;
+    stored_tokens_ += static_cast<double>(federation::stored_tokens(data.train) +
+                                          federation::DataUnit{data.heldout}.token_count());
+    for (const federation::DataUnit& unit : data.train) {
+      adapted_tokens_ += unit.adapted_tokens();
+      largest_unit_ = std::max(largest_unit_, unit.most_step_tokens());
       out_.has_one_note_each &= unit.sequences.size() <= 1;
     }
-    epoch_.add(plan.data.train, 1 / static_cast<double>(hospitals));
-    out_.work.sequences = plan.params.sampling_rate * epoch_.sequences;
   }
 
   /// Hospitals that nothing was charged to yet differ in their budget and relation at most.
@@ -242,19 +229,26 @@ class Outlook {
   RunPlan& out_;
   std::unique_ptr<federation::LocalPlan> first_plan_;
   double first_plan_seconds_ = 0;
-  std::size_t largest_pass_ = 0;
-  double batch_tokens_ = 0, epoch_tokens_ = 0, stored_tokens_ = 0;
+  std::size_t largest_unit_ = 0;
+  double epoch_tokens_ = 0, stored_tokens_ = 0;
   std::uint64_t adapted_tokens_ = 0;
-  EpochTokens epoch_;
   std::map<std::tuple<double, double, double, privacy::NeighbouringRelation>,
            federation::BudgetForecast>
       alike_;
 };
 
-/// Also decides what the oracle "auto" leaves open.
-Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
+/// Assumes 100 GFLOP/s for each processor, and that only the products count.
+federation::Speeds assumed_speeds(const model::ModelConfig& shape) {
+  const double weight = 2 / (1e11 * static_cast<double>(machine_threads()));
+  return {.home_weight = weight,
+          .server_weight = weight,
+          .head = 2 * weight * static_cast<double>(shape->vocab * shape->hidden)};
+}
+
+/// Finds the speeds, and decides what the oracle "auto" leaves open.
+Status plan_placement(PlanInputs& options, RunPlan& out) {
   auto& config = options.config;
-  HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+  const model::ModelConfig& shape = out.shape;
   if (std::string reason = fit_local_layers(config); !reason.empty()) {
     config.derived.push_back({"encryption.local_layers",
                               std::to_string(config.encryption.local_layers), std::move(reason)});
@@ -263,15 +257,16 @@ Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
       head_traits(config.task).encoder_share == 0) {
     if (config.encryption.is_undecided())
       config.encryption.server_blocks = least_server_blocks(config, shape, options.site_file());
-    return std::optional<PlacementTable>{};
+    out.speeds = assumed_speeds(shape);
+    return {};
   }
   HIPPOCRYPT_TRY(const Survey found,
                  survey(config, shape, options.site_file(), options.stop, SurveyFor::table));
   if (config.encryption.is_undecided())
     config.encryption.server_blocks = chosen_blocks(config, shape, found);
-  PlacementTable table = placement_table(config, shape, found, options.assumed);
-  table.speeds = found.circumstances.speeds;
-  return std::optional{std::move(table)};
+  out.placement = placement_table(config, shape, found, options.assumed);
+  out.speeds = found.circumstances.speeds;
+  return {};
 }
 
 /// The reason for a derived noise multiplier ends with the first epsilon.
@@ -304,16 +299,16 @@ std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> w
 
 Result<RunPlan> plan_run(PlanInputs options) {
   const auto& config = options.config;
-  RunPlan out;
   if (options.site) keep_reading_of_site(options.site->file.hospital.folder, options.config);
   HIPPOCRYPT_TRY_VOID(federation::check_engine(config));
-  HIPPOCRYPT_TRY(out.placement, plan_placement(options));
-  if (options.other_kind)
-    options.other_kind->encryption.server_blocks = config.encryption.server_blocks;
+  HIPPOCRYPT_TRY(auto shape, open_run_shape(config));
+  RunPlan out{std::move(shape)};
+  HIPPOCRYPT_TRY_VOID(plan_placement(options, out));
   out.config = config;
-  out.verdict = forecast_verdict(config, out.placement ? &out.placement->speeds : nullptr);
+  out.verdict = forecast_verdict(config, out.placement ? &out.speeds : nullptr);
   add_second_epsilon_to_reason(out.config);
   out.efforts = std::move(options.efforts);
+  out.other_kind = std::move(options.other_kind);
   out.advice = learning_advice(config);
   out.command = command_of(options);
   out.has_remote_server = options.server_site && config.encryption.uses_server();

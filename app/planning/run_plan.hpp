@@ -14,7 +14,6 @@
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/placement/placement_table.hpp"
-#include "app/planning/run_work.hpp"
 #include "app/planning/verdict_forecast.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
@@ -48,19 +47,21 @@ struct HospitalPlan {
   std::optional<federation::AccountCheck> account = {};  ///< none with a ledger of the run
 };
 
-/// The size of the model, and of an expected batch as the mean over the hospitals.
-struct StepWork {
-  double weights = 0, layers = 0;
-  double tokens = 0, sequences = 0, units = 0;
+/// Holds the seconds that all planned hospitals take together.
+struct PhaseSeconds {
+  double preparation = 0, row_steps = 0, model_steps = 0;
 };
 
 struct FeatureWork {
-  double tokens = 0;  ///< with any padding, as the mean over the hospitals
-  std::uint64_t most_rows = 0, disk_bytes = 0;  ///< of the hospital that has the most
+  double tokens = 0;            ///< with any padding, as the mean over the hospitals
+  std::uint64_t most_rows = 0;  ///< of the hospital that has the most
 };
 
 struct RunPlan {
+  explicit RunPlan(model::ModelConfig of_model) : shape{std::move(of_model)} {}
+
   federation::FederationConfig config;
+  model::ModelConfig shape;
   PlannedFor command = PlannedFor::simulate;
   /// An epoch over the patients takes this share of their text, since a step limits each one's.
   double text_per_epoch = 1;
@@ -75,11 +76,12 @@ struct RunPlan {
   DiskForecast disk;  ///< of a hospital of the mean size
   std::optional<VerdictForecast> verdict;
   bool has_one_note_each = true;  ///< No patient has more than one sequence.
-  StepWork work;
+  federation::NoteTokens tokens;  ///< This and the next two are means over the hospitals.
+  double units = 0, batch_tokens = 0;
+  federation::Speeds speeds;  ///< They are measured if there is a placement, and else assumed.
   FeatureWork features;
-  RunWork run_work;
-  std::optional<RunWork> other_kind_work;            ///< if the adapter could be of either kind
-  std::optional<federation::secagg::Params> secagg;  ///< where it is on
+  std::optional<federation::FederationConfig> other_kind;  ///< as in PlanInputs
+  std::optional<federation::secagg::Params> secagg;        ///< where it is on
   std::optional<Calibration> calibration;
   std::string calibration_missing;      ///< why there is none
   std::vector<HospitalPlan> hospitals;  ///< that are planned
@@ -108,15 +110,23 @@ struct RunPlan {
   std::size_t at_work() const;
   /// Returns the threads of one hospital while all of those are at work.
   std::size_t hospital_threads() const;
-  /// Returns how long all hospitals take together for work that one has done alone, on its threads,
-  /// in `seconds` and `processor_seconds`.
-  double seconds_for_all(double seconds, double processor_seconds) const;
+  /// Returns how long all hospitals take together for work that one has done alone, on its threads.
+  double seconds_for_all(const Timing& alone) const;
   /// Measured where there is a calibration, else from shapes.
   std::uint64_t peak_bytes() const;
-  /// Of all hospitals in this process, seconds; they share the processors. Need the calibration.
-  double round_seconds() const;
-  double seconds_beside_rounds() const;
-  double run_seconds() const;
+  /// Returns the model's time for one hospital with these notes and this backend. `other` is the
+  /// run's configuration, or that of another effort or kind of adapter.
+  federation::RunTime modelled_time(federation::FederationConfig other) const;
+  /// The following are seconds of all hospitals in this process, which share the processors. What
+  /// `other` changes of the timed work is taken from the model, at the pace that was timed.
+  PhaseSeconds phase_seconds(const federation::FederationConfig& other, std::uint32_t rounds) const;
+  /// These return nothing without a calibration.
+  std::optional<double> seconds_of(const federation::FederationConfig& other,
+                                   std::optional<std::uint32_t> rounds = {}) const;
+  std::optional<double> run_seconds() const { return seconds_of(config, allowed_rounds()); }
+  double round_seconds(const Calibration& timed) const;
+  /// Returns the most rounds that a hospital's budget allows.
+  std::uint32_t allowed_rounds() const;
 
   /// Fewest contributors of a round that counts.
   std::uint32_t quorum() const { return quorum_of_run(config); }
@@ -166,6 +176,7 @@ std::string training_sentence(const RunPlan& plan);
 std::string plan_summary(const RunPlan& plan);
 /// Returns the summary's sentence about the traffic, which is empty without any.
 std::string traffic_sentence(const RunPlan& plan);
+nlohmann::ordered_json traffic_json(const federation::Traffic& traffic);
 /// Tables and sentences.
 std::string plan_text(const RunPlan& plan);
 /// Bytes, seconds and epsilons as numbers; what is not known or has no bound is null.

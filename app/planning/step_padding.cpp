@@ -6,6 +6,8 @@
 
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/parts/parts.hpp"
+#include "federation/plan/run_passes.hpp"
 #include "privacy/accounting/overflow.hpp"
 
 namespace hippocrypt::app {
@@ -58,7 +60,7 @@ std::vector<std::string> close_step_settings(const federation::FederationConfig&
       parts_for(std::min<std::uint64_t>(capacity, present.pass_tokens), tile_tokens);
   federation::StepRoom room{1, tiles * tile_tokens, present.max_unit_tokens};
   while (room.lot_capacity() < capacity) ++room.passes;
-  if (room.passes * room.pass_tokens >= present.passes * present.pass_tokens) return {};
+  if (room.passes * room.pass_tokens >= step_tokens(config)) return {};
   return {fmt::format("encryption.train_tiles={}", tiles),
           fmt::format("training.accumulate={}", room.passes)};
 }
@@ -79,7 +81,7 @@ std::optional<Notice> step_padding_warning(const federation::FederationConfig& c
   const UnitExtent most = largest_extent(units);
   std::uint64_t bound = 0;
   std::string settings;
-  if (config.adapter.is_activated()) {
+  if (federation::Parts{config}.last_stage().skips_inputs) {
     bound = close_bound(most.step_tokens);
     settings = fmt::format("training.max_patient_answer_tokens = {}", bound);
   } else {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include "app/common/quantities.hpp"
 #include "app/settings/factor_setting.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/transformer/kv_cache.hpp"
@@ -18,7 +19,8 @@ constexpr double verdict_passes = 4;
 
 /// Returns the model, if the verdict would generate text with the built-in engine.
 std::optional<model::ModelConfig> generating_model(const federation::FederationConfig& config) {
-  if (config.has_head() || !has_answer_rules(config.task) || config.encryption.engine.is_external())
+  if (!federation::Parts{config}.readout().generates || !has_answer_rules(config.task) ||
+      config.encryption.engine.is_external())
     return std::nullopt;
   auto shape = model::open_config(config.model.path.string());
   if (!shape) return std::nullopt;
@@ -36,7 +38,7 @@ std::string obstacle_for(const federation::FederationConfig& config, std::uint64
   if (!config.encryption.uses_server() || bytes <= most_verdict_model_bytes) return {};
   return fmt::format(
       "needs the whole model in memory ({}); `hippocrypt eval {}` scores the answers",
-      bytes_text(static_cast<double>(bytes)), config.task.type);
+      bytes_text(bytes), config.task.type);
 }
 
 }  // namespace
@@ -51,8 +53,7 @@ std::string VerdictForecast::text() const {
   return fmt::format(
       "generates answers locally after the run, with {} of memory for the model; {} tokens of "
       "held-out notes take a KV cache of about {}{}",
-      bytes_text(static_cast<double>(model_bytes)), usual_sample_tokens,
-      bytes_text(static_cast<double>(cache_bytes)),
+      bytes_text(model_bytes), usual_sample_tokens, bytes_text(cache_bytes),
       seconds ? ", and about " + duration_text(*seconds) : "");
 }
 
@@ -64,10 +65,11 @@ std::optional<VerdictForecast> forecast_verdict(const federation::FederationConf
   VerdictForecast out{obstacle_for(config, bytes), bytes};
   out.cache_bytes = usual_sample_tokens * model::KvCache::bytes_per_token(*shape);
   if (out.obstacle.empty() && speeds != nullptr) {
-    const double weight = speeds->packed_weight > 0 ? speeds->packed_weight : speeds->home_weight;
-    out.seconds = verdict_passes * usual_sample_tokens *
-                  (weight * static_cast<double>(out.model_bytes) +
-                   speeds->block_rest / 3 * static_cast<double>((*shape)->blocks));
+    federation::FederationConfig local = config;
+    local.encryption.oracle = federation::OracleKind::plain_int8;
+    const double token =
+        federation::TimeModel{local, *shape, *speeds}.forward(0, (*shape)->blocks, 1);
+    out.seconds = verdict_passes * usual_sample_tokens * (token + speeds->head / 2);
   }
   return out;
 }

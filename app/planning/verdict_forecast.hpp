@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
-#include "federation/plan/placement.hpp"
+#include "federation/plan/run_time.hpp"
 
 namespace hippocrypt::app {
 

@@ -4,9 +4,8 @@
 
 #include "app/settings/site_config.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/features/feature_bounds.hpp"
-#include "federation/client/training/lot_packing.hpp"
 #include "federation/common/needed_for_run.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/plan/aggregator_traffic.hpp"
 #include "federation/plan/link_traffic.hpp"
 #include "federation/plan/memory_forecast.hpp"
@@ -33,15 +32,6 @@ Result<std::size_t> trained_values(const FederationConfig& config,
                                 federation::trainable_of(config.adapter.mode));
 }
 
-/// Of the largest pass: all tiles, or without a server a lot that is half as large again as usual.
-std::size_t pass_tokens(const FederationConfig& config) {
-  const std::size_t room = federation::step_room(config.training, config.encryption).pass_tokens;
-  if (config.encryption.uses_server()) return room;
-  const double lot = 1.5 * config.privacy.expected_lot *
-                     static_cast<double>(config.training.patient_step_tokens());
-  return std::min(room, static_cast<std::size_t>(lot));
-}
-
 RoundNeeds needs(const federation::Traffic& traffic, double share, const FederationConfig& config) {
   return {static_cast<double>(traffic.up) * share, static_cast<double>(traffic.down) * share,
           config.rounds.deadline_s};
@@ -62,12 +52,12 @@ Result<SiteForecast> forecast_hospital(const SiteFile& site, const FederationCon
                                         config, shape, federation::HintStorage::of(site.hospital)));
   HIPPOCRYPT_TRY(const auto aggregator,
                  federation::aggregator_traffic(config, hospital_index(config, site), values));
-  const auto memory = federation::forecast_memory(config, shape, pass_tokens(config), feature_rows);
+  const auto memory = federation::forecast_memory(config, shape, SIZE_MAX, feature_rows);
   SiteForecast out;
   out.memory_bytes = memory.hospital_process();
   // The model is there already, and the run itself checks the space for its hidden states.
-  out.disk_bytes = journal_bytes + kept_adapters * values * value_bytes + server.kept_hint_bytes;
-  if (config.uses_features()) out.disk_bytes += federation::feature_file_bytes(feature_rows, shape);
+  out.disk_bytes = journal_bytes + kept_adapters * values * value_bytes + server.kept_hint_bytes +
+                   federation::Parts{config}.stored_bytes(feature_rows, shape);
   out.aggregator = needs(federation::on_link(aggregator.round, aggregator.round_frames), 1, config);
   const auto products = federation::products_on_link(server, config.run.steps_per_round);
   for (const auto& each : site.hospital.servers) {

@@ -16,8 +16,6 @@
 namespace hippocrypt::app {
 namespace {
 
-std::string size_text(std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); }
-
 struct Address {
   sockaddr_storage storage{};
   socklen_t size = 0;
@@ -66,8 +64,8 @@ Check check_disk(const std::filesystem::path& folder, std::uint64_t needed_bytes
                               nearest.string(), std::strerror(errno)));
   }
   const std::string found =
-      fmt::format("{} free at {}, {} needed for {}", size_text(space.available), nearest.string(),
-                  size_text(needed_bytes), what);
+      fmt::format("{} free at {}, {} needed for {}", bytes_text(space.available), nearest.string(),
+                  bytes_text(needed_bytes), what);
   if (space.available >= needed_bytes) return passed(name, found);
   return failed(name, found + "; free some, or name a folder on a larger disk");
 }
@@ -75,8 +73,8 @@ Check check_disk(const std::filesystem::path& folder, std::uint64_t needed_bytes
 Check check_memory(std::uint64_t needed_bytes, std::optional<std::uint64_t> available) {
   constexpr const char* name = "memory";
   if (!available) return skipped(name, "the system does not say how much is free");
-  const std::string found =
-      fmt::format("{} available, about {} needed", size_text(*available), size_text(needed_bytes));
+  const std::string found = fmt::format("{} available, about {} needed", bytes_text(*available),
+                                        bytes_text(needed_bytes));
   if (*available >= needed_bytes) return passed(name, found);
   return failed(name, found +
                           "; stop other programs, use a larger machine, raise MemoryMax, or "

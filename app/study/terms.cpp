@@ -12,7 +12,6 @@
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
 #include "app/inference/scoring/unit_counts.hpp"
-#include "app/planning/adapter_kind_times.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/model_forecast.hpp"
 #include "app/planning/run_dependencies.hpp"

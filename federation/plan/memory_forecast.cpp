@@ -10,6 +10,7 @@
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/client/training/micro_batch_size.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "model/core/encoder_family.hpp"
 #include "model/core/weights.hpp"
@@ -37,33 +38,22 @@ std::uint64_t most_features(const model::ModelConfig& config) {
   return most;
 }
 
-bool adapts(const AdapterConfig& adapter, LinearGroup group) {
-  const auto has = [&](std::string_view name) {
-    return std::ranges::count(adapter.targets, name, model::short_target_name) > 0;
-  };
-  switch (group) {
-    case LinearGroup::qkv:
-      return has("q") || has("k") || has("v") || has("qkv");
-    case LinearGroup::attention_out:
-      return has("o");
-    case LinearGroup::gate_up:
-      return has("gate") || has("up") || has("gate_up");
-    case LinearGroup::down:
-      return has("down");
-    case LinearGroup::head:
-    case LinearGroup::out_gate_up:
-    case LinearGroup::down_qkv:
-      break;
+std::vector<model::LoraTargetShape> adapted_matrices(const AdapterConfig& adapter,
+                                                     const model::ModelConfig& shape) {
+  std::vector<model::LoraTargetShape> matrices;
+  if (const auto targets = adapter_targets(adapter, shape)) {  // Making the adapter reports errors.
+    for (const auto target : *targets) matrices.push_back(model::lora_target_shape(shape, target));
   }
-  return false;
+  return matrices;
 }
 
 /// Values a token that its backward leaves for the gradients of the units (model::LoraBlockTapeT).
 std::uint64_t taped_values(const FederationConfig& config, const model::ModelConfig& shape) {
   const bool has_a = model::trains_a(trainable_of(config.adapter.mode));
   std::uint64_t sum = 2 * std::uint64_t{config.adapter.rank} * config.adapter.targets.size();
+  const auto matrices = adapted_matrices(config.adapter, shape);
   for_each_group([&](LinearGroup group) {
-    if (!adapts(config.adapter, group)) return;
+    if (!std::ranges::contains(matrices, group, &model::LoraTargetShape::group)) return;
     sum += shape.out_features(group) + (has_a ? shape.in_features(group) : 0);
   });
   return sum;
@@ -130,12 +120,34 @@ std::uint64_t layer_pass_bytes(const EncryptionConfig& encryption, const model::
   return hints + a_token * encryption.tile_tokens;
 }
 
-/// Returns the activations of a micro-batch of features. Local threads take a few windows each.
+/// Returns the activations of a micro-batch of stored rows. Local threads take a few windows each.
 std::uint64_t feature_work_bytes(const FederationConfig& config, const model::ModelConfig& shape) {
   const std::uint64_t tokens = std::max(whitening_tokens(shape), feature_pass_tokens(config));
   const std::uint64_t at_once =
       config.encryption.uses_server() ? tokens : 2 * std::uint64_t{config.training.max_note_tokens};
   return word * (3 * shape->hidden * tokens + (6 * shape->hidden + 2 * shape->ffn) * at_once);
+}
+
+/// Returns the activations of the micro-batches of a step that passes the model.
+std::uint64_t step_work_bytes(const FederationConfig& config, const model::ModelConfig& shape,
+                              std::size_t unit_tokens) {
+  const std::size_t layers = Parts{config}.adapted_layers(shape->blocks);
+  if (layers == 0 || unit_tokens == 0) return 0;
+  std::size_t tokens = step_room(config.training, config.encryption).pass_tokens;
+  if (!steps_ask_server(config, shape)) {
+    const std::size_t bound = config.training.patient_step_tokens();
+    const std::size_t unit = config.privacy.constant_time ? bound : std::min(unit_tokens, bound);
+    tokens = std::min(tokens, std::max(micro_batch_tokens(config, shape, machine_threads()), unit));
+  }
+  const bool spills = tokens > most_tokens_in_memory(config, shape);
+  const std::uint64_t a_token =
+      (spills ? 2 : layers) * std::max(cached_values(config, shape), taped_values(config, shape)) +
+      passing_values(shape);
+  const std::size_t threads = std::max<std::size_t>(
+      machine_threads() / std::max<std::size_t>(config.hospitals.size(), 1), 1);
+  const std::size_t at_once =
+      config.encryption.uses_server() ? 1 : parallel_micro_batches(config, shape, threads);
+  return at_once * a_token * tokens * word;
 }
 
 model::ModelConfig opened_shape(const FederationConfig& config, const model::ModelConfig& whole) {
@@ -153,25 +165,22 @@ std::uint64_t client_part_bytes(const EncryptionConfig& encryption,
 }
 
 MemoryForecast forecast_memory(const FederationConfig& config, const model::ModelConfig& whole,
-                               std::size_t pass_tokens, std::uint64_t feature_rows) {
+                               std::size_t unit_tokens, std::uint64_t feature_rows) {
   const model::ModelConfig model_config = opened_shape(config, whole);
   const EncryptionConfig& encryption = config.encryption;
   const auto counts = model::parameter_counts(model_config);
   const std::uint64_t frozen = counts.frozen, client = counts.client();
   MemoryForecast out;
   out.program = program_bytes;
+  if (const auto rows = Parts{config}.stored_rows()) {
+    out.working = feature_work_bytes(config, model_config);
+    out.features = std::min(rows->bytes(feature_rows, model_config), feature_memory_limit(config));
+  }
   if (encryption.engine.is_external()) {
     // The hospital holds about 16 words for each value of the adapter, and the engine the rest.
-    for (const std::string& name : config.adapter.targets) {
-      const auto target = model::lora_target_named(model_config->modules(), name);
-      if (!target) continue;
-      const auto shape = model::lora_target_shape(model_config, *target);
+    for (const auto& matrix : adapted_matrices(config.adapter, model_config))
       out.working +=
-          16 * word * model_config->blocks * config.adapter.rank * (shape.in + shape.out);
-    }
-    if (config.uses_features()) out.working += feature_work_bytes(config, model_config);
-    out.features =
-        std::min(feature_bytes(feature_rows, model_config), feature_memory_limit(config));
+          16 * word * model_config->blocks * config.adapter.rank * (matrix.in + matrix.out);
     return out;
   }
   out.model = (frozen + client) * word;
@@ -184,7 +193,6 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
       out.shared -=
           counts.embedding * word / 16 * (16 - std::min<std::size_t>(16, machine_threads()));
   }
-  const std::size_t blocks = model_config->blocks;
   if (encryption.oracle == OracleKind::automatic || encryption.uses_server()) {
     out.shared += local_layer_bytes(encryption, model_config);
   }
@@ -197,11 +205,6 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
     out.shared = model::packed_model_bytes(model_config) - client * word;
   }
   const std::uint64_t sent = encryption.uses_server() ? sending_bytes(config, model_config) : 0;
-  if (!steps_ask_server(config, model_config)) {
-    const std::size_t micro = micro_batch_tokens(config, model_config, machine_threads());
-    pass_tokens =
-        std::min(pass_tokens, std::max<std::size_t>(micro, config.training.patient_step_tokens()));
-  }
   const auto params = params_of(encryption);
   const bool by_layer =
       params && passes_by_layer(encryption) && !steps_ask_server(config, model_config);
@@ -212,18 +215,7 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
     out.shared += (by_layer ? masks / 2 : 2 * masks) + check_key_bytes(model_config, !by_layer) +
                   residual_bytes(encryption, model_config);
   }
-  const std::size_t used = config.layers_used(blocks);
-  const bool spills = pass_tokens > most_tokens_in_memory(config, model_config);
-  const std::uint64_t a_token =
-      (spills ? 2 : used - config.adapter.first_block(used)) *
-          std::max(cached_values(config, model_config), taped_values(config, model_config)) +
-      passing_values(model_config);
-  const std::size_t threads = std::max<std::size_t>(
-      machine_threads() / std::max<std::size_t>(config.hospitals.size(), 1), 1);
-  const std::size_t at_once =
-      encryption.uses_server() ? 1 : parallel_micro_batches(config, model_config, threads);
-  out.working += std::max(config.trains_lora() ? at_once * a_token * pass_tokens * word : 0,
-                          config.uses_features() ? feature_work_bytes(config, model_config) : 0);
+  out.working = std::max(out.working, step_work_bytes(config, model_config, unit_tokens));
   if (steps_ask_server(config, model_config)) {
     out.working += sent;
   } else if (by_layer) {
@@ -235,7 +227,6 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
     const std::uint64_t tokens = step_room(config.training, encryption).pass_tokens;
     out.working = std::max(out.working, sent + forward_values(model_config) * tokens * word);
   }
-  out.features = std::min(feature_bytes(feature_rows, model_config), feature_memory_limit(config));
   return out;
 }
 

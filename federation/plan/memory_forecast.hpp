@@ -32,9 +32,9 @@ struct MemoryForecast {
 std::uint64_t client_part_bytes(const EncryptionConfig& encryption,
                                 const model::ModelConfig& shape);
 
-/// `pass_tokens`: of the largest pass that a hospital makes, evaluations included.
-/// `feature_rows`: that a hospital stores for a head.
+/// No patient takes more than `unit_tokens` of a local step, and 0 leaves the steps out. A hospital
+/// stores `feature_rows` for the steps that read rows.
 MemoryForecast forecast_memory(const FederationConfig& config, const model::ModelConfig& whole,
-                               std::size_t pass_tokens, std::uint64_t feature_rows = 0);
+                               std::size_t unit_tokens = SIZE_MAX, std::uint64_t feature_rows = 0);
 
 }  // namespace hippocrypt::federation

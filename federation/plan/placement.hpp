@@ -1,33 +1,13 @@
 #pragma once
-// How many blocks go to the blind server: a simulated clock runs through one hospital's training
-// with measured speeds, for every split. Only public settings go in, because the server sees the
-// choice.
+// Decides how many layers go to the blind server, by the model of time for every split. Only public
+// settings go in, because the server sees the choice.
 
 #include <optional>
 
-#include "federation/common/federation_config.hpp"
 #include "federation/common/hint_storage.hpp"
-#include "model/core/config.hpp"
+#include "federation/plan/run_time.hpp"
 
 namespace hippocrypt::federation {
-
-/// Seconds for one token, with all threads at work.
-struct Speeds {
-  double home_weight = 0;    ///< a multiplication by one int8 weight at the hospital
-  double server_weight = 0;  ///< the same on ciphertexts at the server
-  double cipher_value = 0;   ///< to encrypt or decrypt one value, with its checks
-  double block_rest = 0;     ///< attention, norms and adapter of a block, forward and backward
-  double head = 0;           ///< forward and backward
-  double packed_weight = 0;  ///< replaces home_weight for packed layers; 0: there are none
-};
-
-struct ServerLine {
-  double up_bytes_per_s = 0, down_bytes_per_s = 0, round_trip_s = 0;
-
-  static ServerLine of_megabits(double megabits, double round_trip_s) {
-    return {megabits * 1e6 / 8, megabits * 1e6 / 8, round_trip_s};
-  }
-};
 
 struct Circumstances {
   Speeds speeds;
@@ -43,9 +23,10 @@ struct Placement {
   double run_seconds = 0;  ///< with hints, hidden states and two evaluations
 };
 
-/// Returns the times for notes that fill their public bounds, such as max_patient_tokens.
-Placement time_placement(const FederationConfig& config, const model::ModelConfig& shape,
-                         const Circumstances& given, std::uint32_t server_blocks);
+/// Returns the times for notes that fill the share `fill` of their public bounds, such as
+/// max_patient_tokens.
+Placement time_placement(FederationConfig config, const model::ModelConfig& shape,
+                         const Circumstances& given, std::uint32_t server_blocks, double fill = 1);
 
 /// Returns given.least_server_blocks, unless a server beyond a network link at least halves the
 /// run's time although half of what it gets is padding. Then it returns the fastest split.

@@ -5,12 +5,11 @@
 #include <vector>
 
 #include "federation/client/backend/layer_pass.hpp"
-#include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/data/prefix_tokens.hpp"
-#include "federation/client/features/feature_bounds.hpp"
-#include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/needed_for_run.hpp"
+#include "federation/common/parts/parts.hpp"
+#include "federation/plan/run_passes.hpp"
 #include "federation/protocol/core/envelope.hpp"
 #include "federation/protocol/core/hint_pieces.hpp"
 #include "federation/protocol/core/messages.hpp"
@@ -121,15 +120,6 @@ class HintTraffic {
   std::uint64_t kept_bytes_ = 0;
 };
 
-/// The products of one pass through the blocks from `first` up to `end`.
-struct Route {
-  std::size_t first = 0, end = 0, tokens = 0;
-  bool with_backward = false;
-  bool is_padded = true;  ///< or else it sends only its tokens: no full tiles and no head
-  bool has_retries = true;
-  bool has_head = true;
-};
-
 /// Tiles and, where they are streamed, hints.
 struct Pass {
   Traffic products, hints;
@@ -150,7 +140,8 @@ class PassCounter {
         scheme_{encryption_.oracle == OracleKind::encrypted_lwe ? protocol::Scheme::scalar
                                                                 : protocol::Scheme::packed} {}
 
-  Pass count(const Route& route) const {
+  /// Counts one of the pass's micro-batches.
+  Pass count(const ModelPass& route) const {
     Pass out;
     const std::size_t end = std::min(route.end, encryption_.blocks_at_server(blocks_));
     for (std::size_t i = route.first * model::linear_group_count;
@@ -181,7 +172,7 @@ class PassCounter {
     crypto::WireFormat wire;
   };
 
-  void add_call(std::size_t index, Direction direction, const Route& route, Pass& out) const {
+  void add_call(std::size_t index, Direction direction, const ModelPass& route, Pass& out) const {
     const protocol::SiteEntry& site = sites_[index];
     const Shape shape = direction == Direction::forward
                             ? Shape{site.in, site.out, encryption_.wire()}
@@ -254,57 +245,38 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   const std::size_t blocks = config.layers_used(model_config->blocks),
                     skipped = skipped_blocks(config, model_config);
   const PassCounter counter{config, blocks, sites, hints};
-  const StepRoom room = step_room(config.training, encryption);
-  const bool exact = config.training.backprop == Backprop::exact;
-  const Pass pass = counter.count({skipped, blocks, room.pass_tokens, exact});
-  const Pass look = counter.count({skipped, blocks, eval_capacity(encryption)});
   const bool by_layer = passes_by_layer(encryption);
   if (skipped > 0 && by_layer) {
     const Pass states = counter.count_by_layer(skipped, sent_state_tokens(config));
     out.preparation = states.both();
     out.preparation_hints = states.hints;
   } else if (skipped > 0) {
-    out.preparation =
-        counter.count({0, skipped, room.pass_tokens}).both() * hidden_state_passes(config);
+    const std::size_t tokens = step_room(config.training, encryption).pass_tokens;
+    out.preparation = counter.count({0, skipped, tokens}).both() * hidden_state_passes(config);
   }
-  if (config.adapter.is_activated()) {
-    const Route inputs{
-        .first = skipped, .end = blocks, .tokens = feature_pass_tokens(config), .has_head = false};
-    out.preparation += counter.count(inputs).both() * feature_passes(config);
-  }
-  if (config.head.rounds > 0) {
-    out.preparation =
-        counter.count({0, blocks, whitening_tokens(model_config)}).both() *
-            public_feature_passes(config) +
-        counter.count({0, blocks, feature_pass_tokens(config)}).both() * feature_passes(config);
-    out.silent_steps = config.head_steps();
-    out.silent_evaluations = 1;
-  }
-  if (encryption.checks_scale()) {
-    out.preparation += counter
-                           .count({.end = blocks,
-                                   .tokens = calibration_tokens,
-                                   .with_backward = config.trains_lora(),
-                                   .is_padded = false,
-                                   .has_retries = false})
-                           .both();
-  }
+  const RunPasses passes = run_passes(config, model_config);
+  for (const ModelPass& pass : passes.preparation)
+    out.preparation += counter.count(pass).both() * pass.count;
+  out.silent_steps = config.head_steps();
+  out.evaluations = passes.evaluations;
   out.setup = hints.setup();
   out.kept_hint_bytes = hints.kept_bytes();
   HIPPOCRYPT_TRY(const std::size_t prefix, prefix_tokens_of(config));
-  if (config.trains_output() && prefix > 0)
+  const Parts parts{config};
+  if (const auto rows = parts.stored_rows(); rows && rows->passes_prefix && prefix > 0)
     out.preparation += counter.count({.end = blocks, .tokens = prefix, .is_padded = false}).both();
-  if (!config.trains_lora()) return out;
-  out.step = pass.both() * room.passes;
-  out.step_hints = pass.hints * room.passes;
-  out.step_frames = pass.frames * room.passes;
-  out.evaluation = look.both();
+  if (!passes.step) return out;
+  const Pass pass = counter.count(*passes.step);
+  out.step = pass.both() * passes.step->count;
+  out.step_hints = pass.hints * passes.step->count;
+  out.step_frames = pass.frames * passes.step->count;
+  out.evaluation = counter.count(passes.evaluation).both();
   if (prefix == 0) return out;
   const Pass frozen = counter.count({.end = skipped, .tokens = prefix, .is_padded = false});
   out.preparation += by_layer ? frozen.products : frozen.both();
   const Pass examples =
       counter.count({.first = skipped, .end = blocks, .tokens = prefix, .is_padded = false});
-  if (config.adapter.is_activated()) {
+  if (parts.last_stage().skips_inputs) {
     out.preparation += examples.both();
     return out;
   }

@@ -41,14 +41,13 @@ struct ServerTraffic {
   Traffic step_hints;                 ///< of `step`: hints that are not at hand
   std::uint64_t kept_hint_bytes = 0;  ///< on the hospital's disk or in its memory
   Traffic preparation;  ///< the calibration of the checked scale and stored states or features
-  Traffic preparation_hints;  ///< is the part of it that is hints, in a pass layer by layer
-  /// A head reads stored features, so its steps and the first evaluation send nothing.
-  std::uint64_t silent_steps = 0, silent_evaluations = 0;
+  Traffic preparation_hints;       ///< is the part of it that is hints, in a pass layer by layer
+  std::uint64_t silent_steps = 0;  ///< The first so many read stored rows, and send nothing.
+  std::uint64_t evaluations = 0;   ///< as in RunPasses
 
   /// Of a run's products, with an evaluation before it and one after it.
   Traffic products(std::uint64_t steps) const {
-    return preparation + step * (steps - std::min(steps, silent_steps)) +
-           evaluation * (2 - silent_evaluations);
+    return preparation + step * (steps - std::min(steps, silent_steps)) + evaluation * evaluations;
   }
 };
 

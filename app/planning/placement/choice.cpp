@@ -12,7 +12,6 @@
 #include "base/file.hpp"
 #include "base/machine_limits.hpp"
 #include "base/text.hpp"
-#include "federation/client/training/lot_packing.hpp"
 #include "federation/common/needed_for_run.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "federation/plan/memory_forecast.hpp"
@@ -78,8 +77,7 @@ std::uint32_t least_server_blocks(const FederationConfig& config, const model::M
   if (!is_part && shape->blocks * model::int8_block_bytes(shape) <= usable) return 0;
   FederationConfig remote = config;
   remote.encryption.oracle = OracleKind::encrypted;
-  const std::size_t tokens = step_room(config.training, config.encryption).pass_tokens;
-  const std::uint64_t needed = forecast_memory(remote, shape, tokens).hospital_process();
+  const std::uint64_t needed = forecast_memory(remote, shape).hospital_process();
   const std::size_t fitting = (usable - std::min(usable, needed)) / model::int8_block_bytes(shape);
   const std::size_t at_home = std::min(
       fitting, is_part ? model::count_home_blocks(config.model.path, shape) : shape->blocks);
@@ -156,8 +154,7 @@ Status restore_placement(federation::EncryptionConfig& encryption,
 Status check_room_for_server(const FederationConfig& config, bool is_remote) {
   const auto shape = model::open_config(config.model.path.string());
   if (!shape || !config.encryption.uses_server()) return {};  // Opening the model reports errors.
-  const auto memory =
-      forecast_memory(config, *shape, step_room(config.training, config.encryption).pass_tokens);
+  const auto memory = forecast_memory(config, *shape);
   const Status fits = check_room_for("the model's local part and a micro-batch",
                                      is_remote ? memory.hospital_process() : memory.peak(1));
   if (!fits) {

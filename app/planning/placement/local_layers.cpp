@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "federation/common/parts/parts.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
@@ -16,7 +17,9 @@ std::size_t study_local_layers(const federation::FederationConfig& config,
   const std::size_t layers = shape->blocks;
   if (!config.encryption.is_automatic()) return layers - config.encryption.blocks_at_server(layers);
   const std::size_t first = config.adapter.first_block(layers);
-  return config.uses_features() || config.encryption.blind_head || first == 0 ? 0 : layers - first;
+  return federation::Parts{config}.stored_rows() || config.encryption.blind_head || first == 0
+             ? 0
+             : layers - first;
 }
 
 std::string client_part_misfit(const federation::FederationConfig& config, bool has_server) {

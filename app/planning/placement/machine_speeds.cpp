@@ -45,13 +45,22 @@ double weights_of(const model::ModelConfig& shape, LinearGroup group) {
   return static_cast<double>(shape.in_features(group) * shape.out_features(group));
 }
 
+/// Returns the number of inputs and outputs of one layer's matrices.
+double block_features(const model::ModelConfig& shape) {
+  std::size_t sum = 0;
+  for (const model::LinearSite site : model::linear_sites(0, 1)) {
+    sum += shape.in_features(site.group) + shape.out_features(site.group);
+  }
+  return static_cast<double>(sum);
+}
+
 Result<model::LoraAdapter> sample_adapter(FederationConfig config,
                                           const model::ModelConfig& shape) {
   config.adapter.blocks = "all";
   config.adapter.start.clear();
   config.adapter.frozen_factor = {};
   config.adapter.invocation_tokens.clear();  // The sample's vocabulary may lack them.
-  config.head = {.layer = config.has_head() ? 1U : 0U};
+  config.head = {.layer = shape->is_encoder() ? 1U : 0U};
   config.adapter.mode = federation::AdapterMode::lora;
   config.adapter.rank = std::min<std::uint32_t>(config.adapter.rank, sample_width / 2);
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, shape));
@@ -62,8 +71,9 @@ Result<model::LoraAdapter> sample_adapter(FederationConfig config,
 }
 
 Result<model::LoraTape> sample_tape(const model::Transformer& transformer,
-                                    const model::Batch& batch, const model::LoraAdapter& adapter) {
-  if (adapter.config().has_head()) {
+                                    const model::Batch& batch, const model::LoraAdapter& adapter,
+                                    const model::ModelConfig& shape) {
+  if (shape->is_encoder()) {
     return transformer.backward_from_hidden(
         batch, adapter, model::Trainable::b_only,
         [](const Matrix& states) -> Result<Matrix> { return states; });
@@ -87,7 +97,7 @@ Status time_home(const FederationConfig& config, const model::ModelConfig& shape
   const model::Transformer transformer{
       small, sample.client, oracle, {machine_threads(), &timer, model::HeadPlace::rounded}};
   const double start = steady_seconds();
-  HIPPOCRYPT_TRY(const auto tape, sample_tape(transformer, batch, adapter));
+  HIPPOCRYPT_TRY(const auto tape, sample_tape(transformer, batch, adapter, small));
   const double pass = steady_seconds() - start;
   model::unit_squares(tape, units, machine_threads());
   const double clipping =
@@ -149,14 +159,6 @@ class SampleServer {
 };
 
 }  // namespace
-
-double block_features(const model::ModelConfig& shape) {
-  std::size_t sum = 0;
-  for (const model::LinearSite site : model::linear_sites(0, 1)) {
-    sum += shape.in_features(site.group) + shape.out_features(site.group);
-  }
-  return static_cast<double>(sum);
-}
 
 Result<Speeds> measure_speeds(const FederationConfig& config, const model::ModelConfig& shape) {
   HIPPOCRYPT_TRY(const model::ModelConfig small, sample_shape(shape));

@@ -1,12 +1,9 @@
 #pragma once
 // How fast this machine is at each phase of a step.
 
-#include "federation/plan/placement.hpp"
+#include "federation/plan/run_time.hpp"
 
 namespace hippocrypt::app {
-
-/// Returns the number of inputs and outputs of one layer's matrices.
-double block_features(const model::ModelConfig& shape);
 
 /// Times one block of random weights, cut down so that it takes a few seconds at most, and scales
 /// the times to `shape`. The server's speed is this machine's. Errors: those of

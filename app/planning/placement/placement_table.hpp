@@ -28,7 +28,6 @@ struct PlacementTable {
   bool is_automatic = false;
   std::optional<double> break_even_megabits;
   std::string assumptions;
-  federation::Speeds speeds = {};
 };
 
 PlacementTable placement_table(const federation::FederationConfig& config,
