@@ -7,7 +7,6 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/state/own_account.hpp"
-#include "privacy/accounting/overflow.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -53,15 +52,6 @@ Result<Hash256> dataset_in(const OpenedLedger& opened, const LocalSiteOptions& o
   Hash256 name{};
   random.fill(name);
   return name;
-}
-
-/// A run that began by paying for overflows goes on doing so, although its batches have none.
-void keep_planned_overflow(const std::filesystem::path& run_folder, privacy::DpSgdParams& params) {
-  if (!is_private(params) || params.overflow_probability > 0) return;
-  const auto plan = read_run_plan(run_folder);
-  if (plan && plan->runs.back().bound.value_or(privacy::RunBound{}).overflow_delta > 0)
-    params.overflow_probability =
-        privacy::charged_overflow(params.delta, params.noise_schedule.steps);
 }
 
 /// Tells the account of every charge.
@@ -179,7 +169,6 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   const auto& config = site->config();
   site->dataset_ = {fingerprint, config.privacy.unit, 0, charge_hook(opened.account)};
   plan.params.roster = site->options_.roster;
-  keep_planned_overflow(site->options_.run_folder, plan.params);
   HIPPOCRYPT_TRY(site->engine_, site->make_engine(plan.params, plan.data.train.size()));
   HIPPOCRYPT_TRY_VOID(site->set_up_forward(plan, fingerprint));
   HIPPOCRYPT_TRY_VOID(site->set_up_trainer(std::move(plan), oracle));

@@ -164,11 +164,6 @@ privacy::DpSgdParams configured_params(const FederationConfig& config, std::size
   return params;
 }
 
-void keep_earlier_noise(const FederationConfig& config, privacy::DpSgdParams& params) {
-  if (params.relation == privacy::NeighbouringRelation::replace_one)
-    params.noise_multiplier = capped_noise_multiplier(config, params.budget);
-}
-
 TextCodec text_codec(const model::ModelBundle& bundle) {
   TextCodec codec{bundle.tokenizer, bundle.special, bundle.chat};
   codec.is_encoder = bundle.model.config->is_encoder();

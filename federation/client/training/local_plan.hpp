@@ -32,9 +32,6 @@ TextCodec text_codec(const model::ModelText& text);
 privacy::DpSgdParams configured_params(const FederationConfig& config, std::size_t index,
                                        bool is_capped);
 
-/// Gives a run without a StepAllowance the noise that an earlier release began it with.
-void keep_earlier_noise(const FederationConfig& config, privacy::DpSgdParams& params);
-
 /// Tokens of one evaluation.
 std::size_t eval_capacity(const EncryptionConfig& encryption);
 
