@@ -81,7 +81,7 @@ Plan public_plan(const app::RunPlan& forecast) {
   }
   out.warnings = texts_of(federation::setting_warnings(forecast.config));
   out.peak_memory_bytes = forecast.peak_bytes();
-  if (forecast.calibration) out.seconds = forecast.run_seconds();
+  out.seconds = forecast.run_seconds();
   out.text = app::plan_text(forecast);
   out.summary = app::plan_summary(forecast);
   std::ostringstream text;

@@ -6,7 +6,6 @@
 #include <iostream>
 
 #include "app/common/text_wrap.hpp"
-#include "app/planning/adapter_kind_times.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/inherited_settings.hpp"
@@ -140,7 +139,7 @@ void report_next_steps(const std::string& file, const federation::FederationConf
   print_notices(config.warnings);
   if (const auto advice = learning_advice(config)) std::cout << advice->text << '\n';
   print_task_summary(model_advice(config, quoted_share));
-  // The rough times leave out a server's padding, so only `plan` forecasts those with one.
+  // The rough times leave out the network, so only `plan` forecasts those with a server.
   const bool has_server = config.encryption.uses_server() &&
                           (!config.encryption.is_automatic() || !config.server.site.empty());
   if (has_server && !config.encryption.is_automatic()) report_server_traffic(config);
