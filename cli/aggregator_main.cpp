@@ -163,7 +163,7 @@ int run(int argc, const char* const* argv) {
   app.add_option("--run", flags.options.name, "Name of the run; default: run.name")
       ->check(plain_name)
       ->excludes(resume, finish);
-  app.add_option("--from-adapter,--continue", flags.options.from_adapter,
+  app.add_option("--from-adapter", flags.options.from_adapter,
                  "Adapter that a new run starts from: a run's name or an adapter's folder")
       ->excludes(resume, finish);
   app.add_flag("--allow-not-private", flags.options.allow_not_private,

@@ -109,7 +109,7 @@ DraftOptionRows rows_of_run(DraftOptions& options) {
        true},
       {"rounds", "--rounds", &options.rounds, "N",
        "Number of training rounds; default: by --effort"},
-      {"oracle", "--backend,--oracle", &options.oracle, "BACKEND",
+      {"oracle", "--backend", &options.oracle, "BACKEND",
        "Compute backend for the frozen base model: plain-int8 (local), encrypted (a blind server), "
        "or auto (local, unless a blind server is much faster) (default: auto)"},
       {"settings",

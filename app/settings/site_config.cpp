@@ -177,7 +177,7 @@ Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
     return Error{Errc::invalid_config,
                  "the site file of " + site.name + " belongs to no study; give it to " +
                      (site.role == PartyRole::server ? "hippocrypt-server"
-                                                     : "`hippocrypt train` with --site")};
+                                                     : "`hippocrypt train` with --server")};
   }
   HIPPOCRYPT_TRY(const Document shared, Document::load(site.federation, site.federation_overrides));
   HIPPOCRYPT_TRY(auto config, read_federation(shared, site.role));

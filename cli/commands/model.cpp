@@ -183,7 +183,7 @@ void add_inspect(CLI::App& group, int& exit_code) {
       "inspect", "Show a model's architecture, costs and int8 quantization error");
   auto& flags = set_work<InspectFlags>(command, inspect, exit_code);
   add_required(command, "model", flags.model, model_help);
-  command.add_flag("--layers,--blocks", flags.blocks,
+  command.add_flag("--layers", flags.blocks,
                    "Show the quantization error of each layer, not only of each type of matrix");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer("Example:\n  hippocrypt model inspect model.gguf");
@@ -232,7 +232,7 @@ void add_client_part(CLI::App& group, int& exit_code) {
       ->excludes(study);
   command
       .add_option(
-          "--local-layers,--home-blocks", flags.contents.local_layers,
+          "--local-layers", flags.contents.local_layers,
           "Number of final layers to include in int8, which the hospital may then compute locally")
       ->excludes(study);
   command

@@ -28,7 +28,7 @@ void add_model_flags(CLI::App& command, ModelOptions& flags) {
   auto* const adapter = command.add_option("--adapter", flags.adapter, adapter_help);
   command.add_option("--run", flags.run, "Run whose adapter is used: its name or its folder")
       ->excludes(adapter);
-  add_defaulted(command, "--backend,--oracle", flags.backend,
+  add_defaulted(command, "--backend", flags.backend,
                 "Compute backend: plain-fp32 or plain-int8 (local), auto (int8 where the model is "
                 "large enough to gain by it), encrypted or encrypted-lwe (a blind server, which "
                 "sees only the number of tokens)")

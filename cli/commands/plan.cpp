@@ -54,7 +54,7 @@ void add_plan(CLI::App& app, int& exit_code) {
   add_oracle(command, flags.oracle);
   add_engine(command, flags.overrides);
   command
-      .add_option("--bandwidth,--line", flags.options.bandwidth_mbit,
+      .add_option("--bandwidth", flags.options.bandwidth_mbit,
                   "Bandwidth to a blind server in Mbit/s; adds a row to the table of backends")
       ->check(CLI::Range(0.1, 4e5));
   add_defaulted(command, "--server-speed", flags.options.server_speed,

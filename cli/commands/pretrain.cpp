@@ -166,7 +166,7 @@ Status pretrain(const PretrainFlags& flags) {
 
 void add_shape_options(CLI::App& command, model::ModelLiteral& shape) {
   add_defaulted(command, "--hidden", shape.hidden, "Hidden size");
-  add_defaulted(command, "--layers,--blocks", shape.blocks, "Number of transformer layers");
+  add_defaulted(command, "--layers", shape.blocks, "Number of transformer layers");
   add_defaulted(command, "--heads", shape.heads, "Number of attention (query) heads");
   add_defaulted(command, "--kv-heads", shape.kv_heads, "Number of key and value heads");
   add_defaulted(command, "--ffn", shape.ffn, "Intermediate size of the feed-forward network");

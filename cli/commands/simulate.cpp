@@ -148,7 +148,7 @@ void add_simulate(CLI::App& app, int& exit_code) {
   auto* const resume = command.add_option(
       "--resume", flags.run.resume, "Resume this stopped run (name or folder); takes no config");
   command
-      .add_option("--from-adapter,--continue", flags.from_adapter,
+      .add_option("--from-adapter", flags.from_adapter,
                   "Start a new run from the adapter of an earlier one: a run's name, or an "
                   "adapter's folder")
       ->excludes(alone)

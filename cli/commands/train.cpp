@@ -208,7 +208,7 @@ void add_train(CLI::App& app, int& exit_code) {
   command.add_option("--hospital", flags.hospital,
                      "Name of the hospital to train, if the file names several");
   command
-      .add_option("--server,--site", flags.site,
+      .add_option("--server", flags.site,
                   "Pairing file of a remote blind server, or a site file that names one; default: "
                   "the one that `init --server` has written into the file")
       ->type_name("FILE");

@@ -41,12 +41,10 @@ void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port) {
 
 void add_oracle(CLI::App& command, std::optional<std::string>& oracle) {
   command.add_option(
-      "--backend,--oracle", oracle,
+      "--backend", oracle,
       "Compute backend for the frozen base model: plain-int8 or plain-fp32 (local), encrypted (a "
       "blind server), auto (local, unless a blind server is much faster), or encrypted-lwe (a "
-      "slower "
-      "encryption scheme, for comparison); default: the configuration's. --oracle is an older "
-      "name");
+      "slower encryption scheme, for comparison); default: the configuration's");
 }
 
 void add_engine(CLI::App& command, std::vector<std::string>& overrides) {

@@ -9,9 +9,15 @@
 #include "app/settings/suggest.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/help.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::cli {
 namespace {
+
+/// Each row has words that users may try as a flag, and the flag that does what they mean.
+constexpr std::pair<std::string_view, std::string_view> flag_synonyms[] = {
+    {"oracle", "backend"}, {"continue", "from-adapter"}, {"blocks", "layers"}, {"home-blocks", "local-layers"},
+    {"line", "bandwidth"}, {"site", "server"}, {"hospital", "name"}};
 
 Error mistake_in(const CLI::App& command, const std::string& cause, const std::string& meant = {}) {
   const std::string advice = meant.empty() ? "; see" : ", did you mean '" + meant + "'? See";
@@ -45,7 +51,11 @@ Error unknown_flag(const CLI::App& command, const std::string& argument) {
     return mistake_in(command, fmt::format("unknown flag '{}'; {}{}", flag, advice,
                                            advice.starts_with("use ") ? " (--set KEY=VALUE)" : ""));
   }
-  const std::string meant = meant_word(name, known);
+  if (name == "rules")
+    return mistake_in(command, "unknown flag '--rules'; leave it out, since a run finds its own");
+  const std::string synonym{notes::look_up_word<flag_synonyms>(name)};
+  const std::string meant =
+      std::ranges::contains(known, synonym) ? synonym : meant_word(name, known);
   return mistake_in(command, "unknown flag '" + flag + "'", meant.empty() ? "" : "--" + meant);
 }
 

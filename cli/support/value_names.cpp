@@ -17,7 +17,7 @@ struct ValueName {
 
 constexpr ValueName value_names[] = {
     {"FILE",
-     " --output --out --certificate --key --password-file --config --events --png --svg --gguf "
+     " --output --certificate --key --password-file --config --events --png --svg --gguf "
      "--schema --tokenizer --frequencies --in --reference --ledger --seed-file --report --site "
      "--record-request --data --prompt-file --conversation request init:--federation "
      "eval/perplexity:--text model/smooth:--text "},

@@ -1,4 +1,4 @@
-"""The help of every command, the suggestions for mistakes, and the names that releases offered."""
+"""The help of every command, and the suggestions for mistakes."""
 
 import json
 import os
@@ -15,7 +15,6 @@ from program import MODEL, PROGRAM, SOURCE, ProgramTest
 GROUPS = ["Simulate a federation", "Run a real one", "Inspect the privacy budget", "More training", "Inference", "Runs",
           "Privacy", "Deployment", "Data", "Models", "Help", "Research"]
 OTHER_PROGRAMS = [PROGRAM.parent / "server/hippocrypt-server", PROGRAM.parent / "hippocrypt-aggregator"]
-RELEASES = SOURCE.parent / "shared/released"
 NOTES = SOURCE / "data/hospitals/st-anna.jsonl"
 # Words that readers would not search for, each with the one to write.
 REPLACED = {
@@ -87,19 +86,6 @@ class HelpTest(ProgramTest):
                                ("eval perplexity", "--text FILE"), ("model smooth", "[OPTIONS] MODEL DIR\n")):
             self.assertIn(words, helps()[command])
 
-    def test_old_flags_have_their_aliases(self) -> None:
-        aliases = [["--backend", "--oracle"], ["--from-adapter", "--continue"], ["-o", "--output", "--out"]]
-        for command, text in helps().items():
-            for names in flag_lists(text):
-                for group in aliases:
-                    if set(names) & set(group) and (command, names) != ("study update", ["--from-adapter"]):
-                        self.assertEqual(names, group, command)
-        written = set()
-        for flag in aliases[2]:
-            self.succeed("synth", "--speciality", "cardiology", "--patients", "2", flag, f"notes{flag}")
-            written.add((self.folder / f"notes{flag}").read_bytes())
-        self.assertEqual(len(written), 1)
-
     def test_help_is_also_a_command(self) -> None:
         self.assertEqual(self.succeed("help"), helps()["hippocrypt"])
         for command in ("simulate", "eval", "eval choice", "help", "init"):
@@ -126,7 +112,7 @@ class HelpTest(ProgramTest):
         self.assertCountEqual([names[-1] for names in flag_lists(helps("--help")["init"])],
                               ["--out", "--notes", "--hospital", "--model", "--epsilon", "--patients", "--practice",
                                "--task", "--instruction", "--examples", "--text", "--patient", "--help", "--help-all",
-                               "--internal", "--terms", "--codes", "--effort", "--start", "--oracle", "--answer",
+                               "--internal", "--terms", "--codes", "--effort", "--start", "--backend", "--answer",
                                "--label", "--label-file", "--activated", "--hospitals", "--partition-by",
                                "--dirichlet", "--epochs", "--batch-size", "--learning-rate"])
 
@@ -172,6 +158,11 @@ class HelpTest(ProgramTest):
             "synth --speciality cardiology --ouput=x": "unknown flag '--ouput', did you mean '--output'?",
             "ledger show x --jsno": "did you mean '--json'? See hippocrypt ledger show --help",
             "generate --promt x": "did you mean '--prompt'?",
+            "generate --oracle auto": "unknown flag '--oracle', did you mean '--backend'?",
+            "simulate a.toml --continue first": "did you mean '--from-adapter'?",
+            "train a.toml --site site.toml": "did you mean '--server'?",
+            "runs --oracle": "unknown flag '--oracle'; see hippocrypt runs --help",
+            "notes check a.hl7 --rules 1": "unknown flag '--rules'; leave it out",
             "runs --xyzzy": "unknown flag '--xyzzy'; see hippocrypt runs --help",
             "stop a b": "unexpected argument 'b'",
         }.items():
@@ -185,19 +176,6 @@ class HelpTest(ProgramTest):
                                   capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 2)
             self.assertIn(f"did you mean '--metrics-port'? See {program.name} --help", done.stderr)
-
-    def test_everything_that_a_release_offered_is_still_offered(self) -> None:
-        if not RELEASES.is_dir() and os.environ.get("CI") != "true":
-            self.skipTest(f"{RELEASES} is absent")
-        offered = set(helps())
-        for command, text in helps().items():
-            offered |= {f"{command} {name}" for names in flag_lists(text) for name in names}
-        for flags in ([], ["--site"]):
-            schema = json.loads(self.succeed("config", "schema", *flags))
-            offered |= {f"setting {key}" for key, _ in settings_in(schema)}
-        lists = [file.read_text(encoding="utf-8").splitlines() for file in RELEASES.glob("*/offered.txt")]
-        self.assertGreaterEqual(len(lists), 7)
-        self.assertEqual(set().union(*lists) - offered, set())
 
 
 class SettingsTest(ProgramTest):
