@@ -18,12 +18,6 @@ Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options
       origin.dependencies(), federation::decision_on_privacy(options.config, true)));
   if (options.check_start) HIPPOCRYPT_TRY_VOID(options.check_start(origin.first_adapter));
   if (options.inherited.empty()) return std::optional<Frame>{};
-  if (!origin.takes_reports) {
-    return Error{Errc::unsupported,
-                 "the aggregator is of a release that cannot be told which models this hospital "
-                 "uses, so the other statements would leave them out; ask the coordinator to "
-                 "update it"};
-  }
   HIPPOCRYPT_TRY_VOID(federation::check_report(options.inherited, origin.takes_not_private));
   const std::string text = federation::history_text(options.inherited.without_ledgers());
   return std::optional{Frame{SharedBytes{Bytes(text.begin(), text.end())}}};

@@ -5,7 +5,6 @@
 #include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "federation/common/run_settings.hpp"
-#include "federation/common/setting_spellings.hpp"
 #include "federation/secagg/client/identity_key.hpp"
 
 namespace hippocrypt::actors {
@@ -45,11 +44,8 @@ Result<std::string> own_roster_fingerprint(const federation::FederationConfig& c
 }
 
 bool is_consent_to(const federation::FederationConfig& config, std::string_view consent) {
-  for (const auto& spelled : {config, federation::as_spelled_before_0_5(config)}) {
-    const auto fingerprint = roster_fingerprint(spelled);
-    if (fingerprint && fingerprint_digits(*fingerprint) == fingerprint_digits(consent)) return true;
-  }
-  return false;
+  const auto fingerprint = roster_fingerprint(config);
+  return fingerprint && fingerprint_digits(*fingerprint) == fingerprint_digits(consent);
 }
 
 Status check_consent(const federation::FederationConfig& config, std::size_t hospital,

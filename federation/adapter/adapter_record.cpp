@@ -199,21 +199,6 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
   return record;
 }
 
-/// Earlier releases still read every record that has nothing new.
-std::uint64_t record_version(const task::TaskConfig& task) {
-  if (!task.chat_date.empty()) return 10;
-  if (has_recorded_reading(task) || task.decoding != Decoding{}) return 9;
-  if (task.structure > 2) return 8;
-  if (task.reads_context()) return 7;
-  if (task.has_examples()) return 6;
-  if (task.writes_answers()) return 5;
-  if (task.matches_names() || !task.terms->empty()) return 4;
-  if (!task.fields.empty() || task.labels.size() > task::most_task_values ||
-      has_joint_cases(task) || task.structure > 1)
-    return 3;
-  return task.tagging == task::Tagging::words ? 1 : 2;
-}
-
 Status save_adapter_record(const AdapterRecord& record, const std::filesystem::path& folder) {
   return write_file_atomically(folder / adapter_record_file, as_bytes(adapter_record_text(record)));
 }
@@ -227,7 +212,7 @@ std::string adapter_record_text(const AdapterRecord& record) {
                     {"quantised", values.is_quantised}};
   }
   AdapterRecordJson value{
-      {"version", record_version(record.task)},
+      {"version", adapter_record_format.newest_version},
       {"task", recorded_task_json(record.task)},
       {"base_model",
        {{"name", record.base_name},

@@ -25,7 +25,7 @@ constexpr const char* run_plan_file = "planned_run.json";
 
 std::string history_file_text(const AdapterStatement& history,
                               const StatementJson& derived = StatementJson::object()) {
-  StatementJson value{{"version", history_version(history)}};
+  StatementJson value{{"version", statement_format.newest_version}};
   value.update(derived);
   value.update(history_json(history));
   return value.dump(2, ' ', false, StatementJson::error_handler_t::replace) + '\n';

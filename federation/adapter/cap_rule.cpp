@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "federation/adapter/planned_bound.hpp"
-#include "federation/common/versioned_json.hpp"
+#include "federation/adapter/statement_json.hpp"
 
 namespace hippocrypt::federation {
 
@@ -24,11 +24,9 @@ Status check_cap_rule(ByteView origin, const FederationConfig& own) {
     return rule.at("has_cap").get<bool>() &&
            (stated == 0 || (bound.capped_epsilon > 0 && bound.capped_epsilon <= stated));
   };
-  constexpr JsonFormat format{1,     64U << 20, 9, " is damaged; ask the coordinator to restart it",
-                              false, 2};
   HIPPOCRYPT_TRY(const bool is_covered,
                  decode_json(std::string(origin.begin(), origin.end()),
-                             "the aggregator's origin.json", format, covers));
+                             "the aggregator's origin.json", study_origin_format, covers));
   if (is_covered) return {};
   return Error{Errc::mismatch,
                "this hospital has more patients than privacy.patients, and its file differs from "

@@ -147,21 +147,6 @@ nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
   return value;
 }
 
-bool has_picked_checkpoint(const privacy::ModelHistory& history) {
-  return std::ranges::any_of(history.runs, &privacy::StatedRun::is_checkpoint);
-}
-
-std::uint64_t history_version(const privacy::ModelHistory& history) {
-  // An earlier release would call a picked checkpoint private.
-  if (has_picked_checkpoint(history)) return 5;
-  // An earlier release would state the largest epsilon of the cohorts, and not their composition.
-  if (history.has_ids_in_doubt()) return 4;
-  // An earlier release would pass the runs on as if they were of the first cohort.
-  if (history.has_cohorts()) return 3;
-  // A release that knows only version 1 would state the first epsilon without its condition.
-  return history.has_shared_noise(true) ? 2 : 1;
-}
-
 nlohmann::ordered_json history_json(const privacy::ModelHistory& history) {
   nlohmann::ordered_json value;
   value["unknown_origin"] = history.has_unknown_origin;

@@ -13,9 +13,6 @@ namespace {
 /// These limit the accounting and the storage that one party can make another do.
 constexpr std::size_t most_received_runs = 256, most_reported_bytes = std::size_t{2} << 20;
 
-constexpr JsonFormat study_origin_format{
-    1, 64U << 20, 9, " is damaged; restart the aggregator", false, statement_format.newest_version};
-
 AdapterStatement within_run_limit(const AdapterStatement& history) {
   return history.charged().size() > most_received_runs ? AdapterStatement{{}, true} : history;
 }
@@ -42,7 +39,6 @@ Result<std::shared_ptr<StudyOrigin>> StudyOrigin::open(const FederationConfig& c
 void StudyOrigin::set_document() {
   auto document = nlohmann::ordered_json::parse(first_part_.begin(), first_part_.end());
   document["used"] = history_json(used_);
-  if (has_picked_checkpoint(used_)) document["version"] = history_version(used_);
   document["takes_not_private"] = takes_not_private_;
   if (const auto rounds = early_end_of(run_folder_)) document["ended_after_round"] = *rounds;
   const std::string text = document.dump();
@@ -99,9 +95,8 @@ Status check_report(const AdapterStatement& report, bool takes_not_private) {
 Result<ReceivedOrigin> ReceivedOrigin::decode(ByteView document) {
   const auto read = [](const nlohmann::json& value) {
     ReceivedOrigin origin{.first_adapter = history_in(value),
-                          .takes_reports = value.contains("used"),
+                          .used = history_in(value.at("used")),
                           .takes_not_private = value.value("takes_not_private", true)};
-    if (origin.takes_reports) origin.used = history_in(value.at("used"));
     if (value.contains("ended_after_round"))
       origin.ended_after_round = value.at("ended_after_round").get<std::uint32_t>();
     return origin;

@@ -29,7 +29,7 @@ class StudyOrigin {
 
   mutable std::mutex mutex_;
   std::filesystem::path run_folder_;
-  Bytes first_part_;  ///< that earlier releases read
+  Bytes first_part_;  ///< The first adapter's history and the cap rule never change.
   AdapterStatement used_;
   bool takes_not_private_ = false;
   std::shared_ptr<const Bytes> document_;
@@ -48,7 +48,6 @@ Status check_report(const AdapterStatement& report, bool takes_not_private);
 
 struct ReceivedOrigin {
   AdapterStatement first_adapter = {}, used = {};
-  bool takes_reports = false;  ///< An aggregator of an earlier release does not.
   bool takes_not_private = true;
   std::optional<std::uint32_t> ended_after_round = {};  ///< The coordinator has finished the run.
 

@@ -16,7 +16,7 @@ constexpr const char* journal_schema =
     "CREATE TABLE participant (position INTEGER PRIMARY KEY, name TEXT NOT NULL);"
     "CREATE TABLE entry (position INTEGER PRIMARY KEY, kind INTEGER NOT NULL, body BLOB);";
 
-/// Releases before 0.6.0 ignore this table, so they can still resume the run.
+/// A stored journal may lack this table.
 constexpr const char* summary_schema =
     "CREATE TABLE IF NOT EXISTS round_summary (round INTEGER PRIMARY KEY, summary BLOB NOT NULL)";
 

@@ -5,7 +5,6 @@
 
 #include "base/parse.hpp"
 #include "base/text.hpp"
-#include "model/files/open_weights.hpp"
 #include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::federation {
@@ -46,12 +45,6 @@ void adopt_spellings(const std::vector<Setting>& began, std::vector<Setting>& no
     if (began[i].key != now[i].key || began[i].value == now[i].value) continue;
     if (means_the_same(began[i], now[i].value, began)) now[i].value = began[i].value;
   }
-}
-
-FederationConfig as_spelled_before_0_5(FederationConfig config) {
-  if (config.model.path == model::no_encoder)
-    config.adapter.targets = {"q", "k", "v", "o", "gate", "up"};
-  return config;
 }
 
 }  // namespace hippocrypt::federation

@@ -11,8 +11,4 @@ namespace hippocrypt::federation {
 /// Gives each value of `now` the spelling that it has in `began`, if the two mean the same.
 void adopt_spellings(const std::vector<Setting>& began, std::vector<Setting>& now);
 
-/// Returns the configuration as releases up to 0.4.0 spelled it, for a hash of its settings that
-/// they have stored. They gave a run without an encoder the targets of a decoder.
-FederationConfig as_spelled_before_0_5(FederationConfig config);
-
 }  // namespace hippocrypt::federation

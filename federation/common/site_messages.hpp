@@ -82,8 +82,7 @@ struct LedgerWitness {
   }
 };
 
-/// aggregator → hospital: a sentence for its people, such as for whom the run waits. Hospitals of
-/// earlier releases pass over it.
+/// aggregator → hospital: a sentence for its people, such as for whom the run waits.
 struct SiteNotice {
   static constexpr MessageType message_type = MessageType::notice;
   std::string text;
@@ -95,7 +94,7 @@ struct SiteNotice {
 };
 
 /// aggregator → hospital, after the welcome: the history of the models that the run depends on. It
-/// comes again whenever that grows. Hospitals of earlier releases pass over it.
+/// comes again whenever that grows.
 struct RunOrigin {
   static constexpr MessageType message_type = MessageType::run_origin;
   Bytes document;  ///< of StudyOrigin

@@ -13,20 +13,11 @@ namespace {
 
 using EvaluationJson = nlohmann::ordered_json;
 
-constexpr JsonFormat evaluation_format{1, 16U << 20, 6,
-                                       " is damaged; ask the study's coordinator for a copy"};
-/// Only a count of patients has version 2, so that earlier releases still read scores.
-constexpr JsonFormat patient_count_format{
-    2, evaluation_format.max_bytes, evaluation_format.max_depth, evaluation_format.if_damaged};
-/// Only the scores of fields and of many codes have version 3.
-constexpr JsonFormat field_scores_format{3, evaluation_format.max_bytes, 8,
-                                         evaluation_format.if_damaged};
-/// Only ROUGE has version 4.
-constexpr JsonFormat rouge_scores_format{
-    4, evaluation_format.max_bytes, field_scores_format.max_depth, evaluation_format.if_damaged};
-/// Only ROUGE with a content score has version 5.
-constexpr JsonFormat content_scores_format{
-    5, evaluation_format.max_bytes, field_scores_format.max_depth, evaluation_format.if_damaged};
+/// The version also says what the counts are of.
+enum EvaluationVersion : std::uint64_t { of_scores = 1, of_patients, of_fields, of_rouge, of_content };
+
+constexpr JsonFormat evaluation_format{of_scores, 16U << 20, 8,
+                                       " is damaged; ask the study's coordinator for a copy", false, of_content};
 constexpr std::array count_kind_names{"loss",  "facts",  "confusion", "labels",
                                       "codes", "fields", "rouge"};
 
@@ -69,11 +60,11 @@ void count_setting_fields(const Field& field, Evaluation& result) {
   field("budget_with_training", training.epsilon);
 }
 
-const JsonFormat& format_of_result(const EvaluationResult& result) {
-  if (result.layout.has_content) return content_scores_format;
-  if (result.layout.kind == task::CountKind::rouge) return rouge_scores_format;
-  if (result.layout.kind >= task::CountKind::codes) return field_scores_format;
-  return result.settings.counts_patients() ? patient_count_format : evaluation_format;
+std::uint64_t version_of_result(const EvaluationResult& result) {
+  if (result.layout.has_content) return of_content;
+  if (result.layout.kind == task::CountKind::rouge) return of_rouge;
+  if (result.layout.kind >= task::CountKind::codes) return of_fields;
+  return result.settings.counts_patients() ? of_patients : of_scores;
 }
 
 EvaluationJson estimate_json(const task::Estimate& estimate) {
@@ -133,13 +124,14 @@ void read_count_settings(const nlohmann::json& json, EvaluationResult& result) {
 EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
   EvaluationResult result;
   evaluation_setting_fields(JsonFieldReader{document}, result);
-  if (document.at("version") == patient_count_format.version)
+  const auto version = document.at("version").get<std::uint64_t>();
+  if (version == of_patients)
     read_count_settings(document.at("count"), result);
   result.starts_untrained = document.value("starts_untrained", false);
   result.scores_items = document.value("scores_items", false);
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
   result.layout.kind = count_kind_in(document);
-  result.layout.has_content = document.at("version") == content_scores_format.version;
+  result.layout.has_content = version == of_content;
   require_json(!result.layout.has_content || result.layout.kind == task::CountKind::rouge);
   if (result.layout.kind != task::CountKind::fields) return result;
   for (const auto& field : document.at("fields"))
@@ -184,12 +176,6 @@ EvaluationResult whole_evaluation_in(const nlohmann::json& document) {
   return with_history_in(document, evaluation_settings_in(document));
 }
 
-JsonFormat any_evaluation_format() {
-  JsonFormat any = content_scores_format;
-  any.version = evaluation_format.version;
-  return any;
-}
-
 }  // namespace
 
 EvaluationJson evaluation_json(const EvaluationResult& result) {
@@ -199,7 +185,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
                                             : score_json(result.scores_of(*evaluated).front());
   };
   EvaluationJson document{
-      {"version", format_of_result(result).version},
+      {"version", version_of_result(result)},
       {"sentence", result.verdict()},
       {"measure", is_count ? "patients" : measure_name(result.layout.kind)},
       {"before", measure(result.before())},
@@ -238,19 +224,21 @@ Bytes encode_evaluation(const EvaluationResult& result) {
 }
 
 Result<EvaluationResult> with_history(EvaluationResult own, ByteView encoded) {
+  JsonFormat format = evaluation_format;
+  format.version = format.newest_version = version_of_result(own);
   return decode_json(std::string{encoded.begin(), encoded.end()}, "the aggregator's evaluation",
-                     format_of_result(own), [&own](const nlohmann::json& document) {
+                     format, [&own](const nlohmann::json& document) {
                        return with_history_in(document, std::move(own));
                      });
 }
 
 Result<EvaluationResult> decode_evaluation(ByteView encoded) {
   return decode_json(std::string{encoded.begin(), encoded.end()}, "the run's evaluation",
-                     any_evaluation_format(), &whole_evaluation_in);
+                     evaluation_format, &whole_evaluation_in);
 }
 
 Result<std::optional<EvaluationResult>> load_evaluation(const std::filesystem::path& adapter) {
-  return load_json(adapter / evaluation_file, any_evaluation_format(), &whole_evaluation_in);
+  return load_json(adapter / evaluation_file, evaluation_format, &whole_evaluation_in);
 }
 
 }  // namespace hippocrypt::federation

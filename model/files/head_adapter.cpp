@@ -19,7 +19,7 @@
 namespace hippocrypt::model {
 namespace {
 
-constexpr std::uint64_t head_file_version = 2;  ///< Version 2 is that of heads with name features.
+constexpr std::uint64_t head_file_version = 2;  ///< Version 1 has no name features.
 constexpr std::uint64_t most_name_values = std::uint64_t{1} << 24;
 constexpr std::array head_kind_names{"tags", "one_label", "several_labels"};
 constexpr const char* peft_prefix = "base_model.model.";
@@ -168,7 +168,7 @@ Status write_head_description(const HeadDescription& head, const std::filesystem
   if (head.shape.layer == 0) return remove_file(path);
   Json options = Json::object();
   for (const auto& [key, value] : head.model_options) options[key] = Json::parse(value);
-  Json file{{"version", head.shape.name_values > 0 ? head_file_version : 1},
+  Json file{{"version", head_file_version},
             {"layer", head.shape.layer},
             {"kind", head_kind_names.at(static_cast<std::size_t>(head.shape.kind))},
             {"outputs", head.shape.outputs},

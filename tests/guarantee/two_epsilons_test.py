@@ -64,7 +64,7 @@ class TwoEpsilonsTest(FrontEndTest):
 
     def check_model(self) -> None:
         model = self.statement("first")
-        self.assertEqual((model["version"], model["colluders"]), (2, 1))
+        self.assertEqual((model["version"], model["colluders"]), (5, 1))
         for view in (self.succeed("budget", "first", "--statement"), self.succeed("report", "first", "-o", "-"),
                      self.succeed("report", "first", "--shareable", "-o", "-"),
                      (self.folder / "runs/first/adapter/README.md").read_text()):

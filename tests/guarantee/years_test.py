@@ -112,7 +112,7 @@ class Cohorts(YearsTest):
         self.assertEqual(spent["first"]["epsilon"], spent["2025"]["epsilon"])
         first, second = (json.loads((self.folder / f"runs/{run}/adapter/privacy_statement.json").read_text())
                          for run in ("first", "second"))
-        self.assertEqual((second["version"], second["status"]), (3, "private"))
+        self.assertEqual((second["version"], second["status"]), (5, "private"))
         self.assertAlmostEqual(second["epsilon"], first["epsilon"])
         self.assertIn("separate_cohorts", [one["code"] for one in second["assumptions"]])
         both = self.configure("both", '1\ncohorts = ["2025", "2026"]', "second.csv")
@@ -145,7 +145,7 @@ class Cohorts(YearsTest):
         self.finish("train", "second.toml", "--set=adapter.start=runs/first", "--allow-overlap")
         stated = json.loads((self.folder / "runs/second/adapter/privacy_statement.json").read_text())
         self.assertEqual((stated["version"], stated["status"], [one["code"] for one in stated["reservations"]]),
-                         (4, "unconfirmed", ["ids_in_doubt"]))
+                         (5, "unconfirmed", ["ids_in_doubt"]))
         (account,) = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"]
         self.assertGreaterEqual(stated["epsilon"], account["epsilon_of_all_cohorts"])
         self.assertGreater(account["epsilon_of_all_cohorts"], 1.4 * account["epsilon"])

@@ -120,26 +120,6 @@ TEST(DeploymentTest, OtherWeightsHaveTheirOwnFiles) {
   EXPECT_EQ(hint_files(folder.path()).size(), 4 * all_sites);
 }
 
-TEST(DeploymentTest, TheFrameOfAnEarlierReleaseServesWhereItIsRight) {
-  const TemporaryFolder folder;
-  const SharedBytes frame = frame_of(*start(folder.path()).value());
-  const std::filesystem::path pieces = hint_files(folder.path()).at(0).parent_path();
-  const std::filesystem::path earlier = pieces.string() + ".hints";
-  const auto start_from = [&](const SharedBytes& stored) {
-    std::filesystem::remove_all(pieces);
-    EXPECT_TRUE(write_file_atomically(earlier, *stored));
-    const auto server = start(folder.path()).value();
-    EXPECT_TRUE(same_bytes(*frame_of(*server), *frame));
-    return server->prepared();
-  };
-  EXPECT_EQ(start_from(frame).computed, 0U);
-  EXPECT_EQ(start_from(world().service->setup().frame().value()).found, 0U) << "other masks";
-  const auto mended = start_from(
-      forged_frame<SetupReply>(frame, [](SetupReply&, Bytes& body) { body.back() ^= 1; }));
-  EXPECT_GT(mended.computed, 0U);
-  EXPECT_GT(mended.found, mended.computed);
-}
-
 TEST(DeploymentTest, ANewNonceComesAfterTheLastTileAndClientsGoOn) {
   const TemporaryFolder folder;
   for (const auto& cache : {std::filesystem::path{}, folder.path()}) {

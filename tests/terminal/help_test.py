@@ -1,7 +1,6 @@
 """The help of every command, and the suggestions for mistakes."""
 
 import json
-import os
 import re
 import subprocess
 import unittest

@@ -88,9 +88,7 @@ Result<std::string> mark_of_models(std::span<const ModelOptions> models,
     names.append(names.empty() ? "" : " with ")
         .append(public_name_of(one.adapter.empty() ? one.model : one.adapter));
   }
-  const bool is_versioned =
-      all.has_cohorts() || all.has_ids_in_doubt() || federation::has_picked_checkpoint(all);
-  nlohmann::ordered_json document{{"version", is_versioned ? federation::history_version(all) : 1},
+  nlohmann::ordered_json document{{"version", federation::statement_format.newest_version},
                                   {"name", names.empty() ? "a list of terms" : names},
                                   {"model_version", version}};
   document.update(federation::history_json(all.without_ledgers()));

@@ -10,7 +10,6 @@
 #include "app/settings/shared_settings.hpp"
 #include "app/settings/written_changes.hpp"
 #include "base/net/identity/revoked.hpp"
-#include "base/net/link/hello.hpp"
 #include "federation/common/run_settings.hpp"
 
 namespace hippocrypt::app {
@@ -21,10 +20,6 @@ constexpr std::chrono::seconds status_patience{25};
 class StatusRequest final : public net::LinkEvents {
  public:
   void on_up(const net::LinkPointer& link) override {
-    {
-      const std::lock_guard lock{mutex_};
-      software_ = link->peer().software;
-    }
     actors::send_or_close(*link, net::Lane::data, actors::LinkMessageType::status_request,
                           actors::Frame{SharedBytes{Bytes{}}});
   }
@@ -40,12 +35,7 @@ class StatusRequest final : public net::LinkEvents {
     std::unique_lock lock{mutex_};
     if (finished_.wait_for(lock, status_patience, [this] { return result_.has_value(); }))
       return *result_;
-    if (software_.empty())
-      return Error{Errc::unavailable, "the aggregator did not answer in time; try again later"};
-    return Error{Errc::unsupported,
-                 fmt::format("the aggregator ({}) sends this program ({}) no status or settings; "
-                             "ask the coordinator to update it",
-                             software_, net::own_software())};
+    return Error{Errc::unavailable, "the aggregator did not answer in time; try again later"};
   }
 
  private:
@@ -62,7 +52,6 @@ class StatusRequest final : public net::LinkEvents {
 
   std::mutex mutex_;
   std::condition_variable finished_;
-  std::string software_;
   std::optional<Result<actors::StudyStatus>> result_;
 };
 

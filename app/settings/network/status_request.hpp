@@ -7,7 +7,7 @@
 namespace hippocrypt::app {
 
 /// Tries once. Errors: those of net::Connector::start and decode_study_status, unavailable,
-/// unsupported (an aggregator of an earlier release), invalid_config (this hospital is revoked).
+/// invalid_config (this hospital is revoked).
 Result<actors::StudyStatus> request_status(const federation::SiteFile& site);
 
 /// Rewords a refusal by federation::check_settings, which may name a derived setting, with what

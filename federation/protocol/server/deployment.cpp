@@ -31,7 +31,7 @@ void remove_other_hints(const std::filesystem::path& prefix, const std::filesyst
   std::error_code ignored;  // A file that stays only costs space.
   for (const std::filesystem::path& entry : folder_entries(prefix.parent_path())) {
     if (entry.filename().string().starts_with(prefix.filename().string()) &&
-        entry.stem() != hints.filename() && entry.filename() != weights.filename()) {
+        entry.filename() != hints.filename() && entry.filename() != weights.filename()) {
       std::filesystem::remove_all(entry, ignored);
     }
   }
@@ -110,14 +110,12 @@ Status Deployment::rotate(const crypto::MaskNonce& spent) const {
 Result<Deployment::State> Deployment::make_state(const WorkObserver& observer) const {
   const crypto::MaskNonce nonce = book_->nonce();
   remove_other_hints(in_cache("-"), in_cache(nonce_suffix(nonce)), in_cache("-weights"));
-  const auto earlier = map_file(in_cache(nonce_suffix(nonce) + ".hints"),
-                                max_setup_body_bytes + max_setup_envelope_bytes);
   HIPPOCRYPT_TRY(
       auto matrices,
       ServedMatrices::create(
           {config_, weights_, options_.params, nonce, options_.threads, options_.offer_scalar,
            options_.blocks, options_.pack, StoredPieces{in_cache("-weights")},
-           StoredPieces{in_cache(nonce_suffix(nonce))}, earlier ? *earlier : SharedBytes{}}));
+           StoredPieces{in_cache(nonce_suffix(nonce))}}));
   HIPPOCRYPT_TRY(const auto prepared,
                  matrices->prepare(options_.needed, options_.states_hashes, observer));
   return State{std::make_shared<const ProductService>(std::move(matrices)), nonce, prepared};

@@ -74,7 +74,7 @@ std::string ServedMatrices::file_name(Place place, const std::string& extension)
 }
 
 bool ServedMatrices::has_stored_hints(Place place) const {
-  return sources_.earlier_frame || sources_.stored_hints.has(file_name(place, "hints"));
+  return sources_.stored_hints.has(file_name(place, "hints"));
 }
 
 Result<ProductMatrix> ServedMatrices::read(Place place) const {
@@ -129,39 +129,13 @@ Result<const crypto::LweWeights*> ServedMatrices::scalar_weights(Place place) {
   return product.scalar_weights.get();
 }
 
-/// Returns null unless the frame is of these sources, and has these hints with their hash.
-SharedBytes ServedMatrices::earlier_hints(Place place) {
-  const SharedBytes& frame = sources_.earlier_frame;
-  if (!frame) return {};
-  const auto view = open_frame(*frame);
-  if (!view) return {};
-  const auto found = decode<SetupReply>(*view);
-  const SetupLayout layout = lay_out_setup(sites_, sources_.params.ring_dim());
-  if (!found || found->params_fingerprint != sources_.params.fingerprint() ||
-      found->model_fingerprint != sources_.weights.fingerprint ||
-      found->mask_nonce != sources_.mask_nonce || found->sites.size() != sites_.size() ||
-      view->body.size() != layout.body_bytes) {
-    return {};
-  }
-  const SiteLayout& site = layout.sites[place.site];
-  const ByteView bytes =
-      (is_forward(place) ? site.forward_hints : site.backward_hints).of(view->body);
-  const Hash256 hash = sha256(bytes);
-  release_mapped_pages(bytes);
-  if (hash != hash_in(found->sites[place.site], place.direction)) return {};
-  const std::scoped_lock lock{mutex_};
-  hash_in(hashed_sites_[place.site], place.direction) = hash;
-  return {std::make_shared<SharedBytes>(frame), bytes};
-}
-
 Result<SharedBytes> ServedMatrices::hints(Place place) {
   Product& product = at(place);
   const std::scoped_lock lock{product.mutex};
   if (product.hints) return product.hints;
   const std::string name = file_name(place, "hints");
   SharedBytes found = sources_.stored_hints.find(name);
-  if (!found || found->size() != hint_bytes(place)) found = earlier_hints(place);
-  if (!found) {
+  if (!found || found->size() != hint_bytes(place)) {
     HIPPOCRYPT_TRY(const ProductMatrix matrix, read(place));
     const auto made = std::make_shared<const crypto::LanePolys>(
         crypto::compute_hints(matrix.view(), masks()->view(), sources_.threads));

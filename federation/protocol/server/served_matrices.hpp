@@ -75,7 +75,6 @@ class ServedMatrices {
   std::string file_name(Place place, const std::string& extension) const;
   bool has_stored_hints(Place place) const;
   Result<ProductMatrix> read(Place place) const;
-  SharedBytes earlier_hints(Place place);
   std::shared_ptr<const crypto::LanePolys> masks();
   Result<double> check_room(const std::vector<Place>& needed) const;
 

@@ -29,8 +29,6 @@ struct SetupSources {
   BlockRange blocks = {};     ///< that are served; weights of others are not looked at
   WeightPacker pack = {};     ///< empty: the processor multiplies
   StoredPieces stored_weights{}, stored_hints{};
-  /// A setup frame in which an earlier release stored all hints. It may be null, or damaged.
-  SharedBytes earlier_frame = {};
 
   /// What there is of them.
   BlockRange range() const { return blocks.within(config->blocks); }

@@ -11,11 +11,10 @@ namespace {
 TEST(AnswerOrigin, RefusesAnAggregatorThatCannotRecordTheHospitalsModels) {
   const std::string without_reports = federation::history_text({});
   HospitalProcessOptions options;
-  EXPECT_TRUE(answer_origin(options, as_bytes(without_reports)));
   options.inherited.unknown_models = {"masker"};
   const auto refused = answer_origin(options, as_bytes(without_reports));
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().detail, testing::HasSubstr("ask the coordinator to update it"));
+  EXPECT_THAT(refused.error().detail, testing::HasSubstr("ask the coordinator to update"));
 }
 
 }  // namespace
