@@ -107,6 +107,17 @@ void state_earlier_choices(const notes::NoteFileReport& report, notes::ReadOptio
   if (report.count_of(notes::unsettled_answers.key) > 0) options.uncoded = "unknown";
 }
 
+/// A new run would hold out other patients than a study under the first reading rules did.
+Status check_reads_as_new_run(const std::filesystem::path& study_run, FederationConfig study) {
+  restore_reading(study_run, study);
+  const auto has_first_rules = [](const auto& one) { return one.note_fields.has_first_rules(); };
+  if (std::ranges::none_of(study.hospitals, has_first_rules)) return {};
+  return Error{Errc::unsupported,
+               "the study read its notes by earlier rules, so its model may have trained on "
+               "patients that are now held out; write a configuration with `hippocrypt init "
+               "--internal --start RUN` instead"};
+}
+
 /// A study that learned from a list of terms may have no annotations to compare models on.
 bool has_heldout_answers(const task::TaskConfig& asked, const notes::NoteFile& file) {
   const auto is_scored = [&asked](const notes::Note& note) {
@@ -129,6 +140,7 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
   HIPPOCRYPT_TRY(const auto adapter, find_adapter({}, study_run.string()));
   HIPPOCRYPT_TRY(const FederationConfig study, config_with_notes_of(study_run));
   HIPPOCRYPT_TRY(HospitalConfig own, hospital_with_notes(study, hospital));
+  HIPPOCRYPT_TRY_VOID(check_reads_as_new_run(study_run, study));
   notes::ReadOptions reading = own.note_fields;
   reading.needs_patients = study.privacy.unit == privacy::PrivacyUnit::patient;
   HIPPOCRYPT_TRY(const notes::NoteFile notes, notes::read_notes(own.notes, reading));

@@ -25,7 +25,7 @@ std::vector<Hash256> possible_fingerprints(const federation::FederationConfig& c
   std::vector<Hash256> fingerprints;
   for (const char* rules : {"", "1"}) {
     const auto read = [rules](const std::filesystem::path& path, notes::ReadOptions options) {
-      if (*rules != '\0') options.rules = rules;
+      options.rules = rules;
       return notes::read_notes(path, options);
     };
     auto file = federation::RunNotes{config, {.read = read}}.read_export(hospital);
@@ -93,6 +93,8 @@ Result<std::vector<RecognisedAccount>> recognise_patients(const std::filesystem:
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(run_folder));
   HIPPOCRYPT_TRY(auto config, config_with_notes_of(run_folder));
   restore_reading(run_folder, config);
+  // The patients are recorded under the IDs that later runs will read.
+  for (federation::HospitalConfig& hospital : config.hospitals) hospital.note_fields.rules.clear();
   std::vector<RecognisedAccount> accounts;
   for (const std::size_t index : config.all_hospitals()) {
     const auto kept = std::ranges::find(record.hospitals, config.hospitals[index].name,

@@ -38,8 +38,8 @@ bool still_applies(const notes::OptionRow& row, const NotesSource& earlier,
     const std::string first = value.substr(0, value.find(','));
     return export_has_column(next, first.substr(first.find('=') + 1));
   }
-  // Held-out files belong to their export, and the rules are only for resuming an old run.
-  return !notes::has_word("validation_file test_file rules", row.key);
+  // Held-out files belong to their export.
+  return !notes::has_word("validation_file test_file", row.key);
 }
 
 std::string flag_words(const notes::OptionRow& row, const notes::ReadOptions& options) {

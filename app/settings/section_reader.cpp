@@ -212,6 +212,9 @@ struct SectionReader::ValueReader {
       if (given != nullptr && option.word != nullptr)
         accept_other_forms(option, *given, options.*option.word, rows[i].field);
     }
+    // The settings of a stored run may have this key. RunNotes refuses it to a new run.
+    if (node.as_table()->contains("rules"))
+      rows.push_back({"rules", settings::text(options.rules), settings::Use::other, ""});
     inner.read(rows);
     for (const auto file : notes::file_options) {
       if (!(options.*file).empty()) options.*file = resolved(options.*file).string();

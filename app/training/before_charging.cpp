@@ -131,7 +131,7 @@ void warn_of_moved_split(const IntendedRun& run, const federation::HospitalNotes
                   "or a note is now on the other side of the split under another ID, so other "
                   "patients may be held out, and all training and evaluations of its "
                   "account will add up; to avoid that, keep the IDs and the options patient, "
-                  "patient_pattern, similar_ids and rules as they were",
+                  "patient_pattern and similar_ids as they were",
                   run.config.hospitals[own.index].name)));
 }
 

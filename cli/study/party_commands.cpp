@@ -257,8 +257,7 @@ void add_study_accept(CLI::App& study, int& exit_code) {
   add_verbose(command, flags.verbose, "Show the terms in full, all settings and all checks");
   add_study_folder(command, choices.folder);
   add_choice(command, "--role", choices.role, "Role of this party", {"hospital", "server"});
-  command.add_option("--name", choices.name,
-                     "Name of this hospital, as in the invitation");
+  command.add_option("--name", choices.name, "Name of this hospital, as in the invitation");
   command.add_option("--notes", choices.notes.path, "Clinical notes of this hospital");
   command.add_option("--model", choices.model,
                      "This party's copy of the base model; default: by its name in the invitation");

@@ -16,8 +16,10 @@ namespace {
 
 /// Each row has words that users may try as a flag, and the flag that does what they mean.
 constexpr std::pair<std::string_view, std::string_view> flag_synonyms[] = {
-    {"oracle", "backend"}, {"continue", "from-adapter"}, {"blocks", "layers"}, {"home-blocks", "local-layers"},
-    {"line", "bandwidth"}, {"site", "server"}, {"hospital", "name"}};
+    {"oracle", "backend"}, {"continue", "from-adapter"},
+    {"blocks", "layers"},  {"home-blocks", "local-layers"},
+    {"line", "bandwidth"}, {"site", "server"},
+    {"hospital", "name"}};
 
 Error mistake_in(const CLI::App& command, const std::string& cause, const std::string& meant = {}) {
   const std::string advice = meant.empty() ? "; see" : ", did you mean '" + meant + "'? See";

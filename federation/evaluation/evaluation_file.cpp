@@ -14,10 +14,17 @@ namespace {
 using EvaluationJson = nlohmann::ordered_json;
 
 /// The version also says what the counts are of.
-enum EvaluationVersion : std::uint64_t { of_scores = 1, of_patients, of_fields, of_rouge, of_content };
+enum EvaluationVersion : std::uint64_t {
+  of_scores = 1,
+  of_patients,
+  of_fields,
+  of_rouge,
+  of_content
+};
 
-constexpr JsonFormat evaluation_format{of_scores, 16U << 20, 8,
-                                       " is damaged; ask the study's coordinator for a copy", false, of_content};
+constexpr JsonFormat evaluation_format{
+    of_scores, 16U << 20, 8, " is damaged; ask the study's coordinator for a copy",
+    false,     of_content};
 constexpr std::array count_kind_names{"loss",  "facts",  "confusion", "labels",
                                       "codes", "fields", "rouge"};
 
@@ -125,8 +132,7 @@ EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
   EvaluationResult result;
   evaluation_setting_fields(JsonFieldReader{document}, result);
   const auto version = document.at("version").get<std::uint64_t>();
-  if (version == of_patients)
-    read_count_settings(document.at("count"), result);
+  if (version == of_patients) read_count_settings(document.at("count"), result);
   result.starts_untrained = document.value("starts_untrained", false);
   result.scores_items = document.value("scores_items", false);
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
@@ -226,10 +232,9 @@ Bytes encode_evaluation(const EvaluationResult& result) {
 Result<EvaluationResult> with_history(EvaluationResult own, ByteView encoded) {
   JsonFormat format = evaluation_format;
   format.version = format.newest_version = version_of_result(own);
-  return decode_json(std::string{encoded.begin(), encoded.end()}, "the aggregator's evaluation",
-                     format, [&own](const nlohmann::json& document) {
-                       return with_history_in(document, std::move(own));
-                     });
+  return decode_json(
+      std::string{encoded.begin(), encoded.end()}, "the aggregator's evaluation", format,
+      [&own](const nlohmann::json& document) { return with_history_in(document, std::move(own)); });
 }
 
 Result<EvaluationResult> decode_evaluation(ByteView encoded) {

@@ -55,8 +55,6 @@ struct ReadOptions {
   std::string empty_annotations = {};  ///< "skip" or "keep": texts without any annotation
   std::string offsets = {};  ///< "exact", "inclusive", "tokens" or "tokens-inclusive": of spans
   std::string repeats = {};  ///< "first" or "join": different annotations of one text
-  std::string rules =
-      {};  ///< "1" or "2": the version of the rules for health formats and annotations
 
   /// The kinds to keep: "Drug", "SpecificDisease=disease" or "*=disease". Empty: all.
   std::vector<std::string> kinds = {};
@@ -93,9 +91,10 @@ struct ReadOptions {
   /// Gives the texts on which a stored run of 0.6.0 or earlier has trained. The caller sets it, to
   /// resume or score such a run, or to recognise its notes.
   bool is_of_earlier_run = false;
+  /// "1" gives the first rules for health formats and annotations. Only such a run may have it, and
+  /// accounts use it to recognise notes that were charged in that form.
+  std::string rules = {};
 
-  /// Returns whether the notes are wanted as an earlier release read them, to resume or recognise
-  /// one of its runs.
   bool has_first_rules() const { return rules == "1"; }
   bool has_split_files() const { return !validation_file.empty() || !test_file.empty(); }
 
@@ -108,9 +107,9 @@ inline constexpr std::array file_options{&ReadOptions::label_file, &ReadOptions:
 inline constexpr std::array split_file_options{&ReadOptions::validation_file,
                                                &ReadOptions::test_file};
 
-/// Returns options that read pairs as a new run will, unless they ask for the first rules.
+/// Returns options that read pairs as a new run will.
 inline ReadOptions as_in_new_run(ReadOptions options) {
-  options.pairs.has_second_rules = !options.has_first_rules();
+  options.pairs.has_second_rules = true;
   return options;
 }
 

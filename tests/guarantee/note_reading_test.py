@@ -3,7 +3,6 @@
 
 import gzip
 import json
-import shlex
 import shutil
 import socket
 import tomllib
@@ -167,32 +166,46 @@ class EarlierReadingTest(ReadingTest):
 
 
 class FirstRulesTest(FrontEndTest):
-    """Every text of this export is read differently with rules = "1"."""
+    """The first reading rules leave out the measurements and the merge of these messages."""
 
     is_verbose = True
     FIRST = ("--set", 'hospital.0.notes={path = "notes.hl7", rules = "1"}')
     HEADER = "MSH|^~\\&|LAB||||20240101||ORU^R01|m|P|2.5\r"
+    MERGE = f"{HEADER}PID|||p1\rMRG|p2\r"
 
     def setUp(self) -> None:
+        """Leaves the run that the first rules made of the export."""
         super().setUp()
-        self.export = "".join(f"{self.HEADER}PID|||p{i}\rOBX|1|TX|||Biopsy {i}.\rOBX|2|NM|^Size||{i}|mm\r"
-                              for i in range(40))
-        (self.folder / "notes.hl7").write_text(self.export)
+        self.notes = self.folder / "notes.hl7"
+        reports = [f"{self.HEADER}PID|||p{i}\rOBX|1|TX|||Biopsy {i}.\r" for i in range(40)]
+        self.notes.write_text("".join(reports))
         self.write_config("federation.toml", {"st-anna": "notes.hl7"}, "epsilon = 4\nbudget = 20")
-        self.finish("train", "federation.toml", *self.FIRST)
+        self.finish("train", "federation.toml")
+        (self.folder / "runs/federation/reading_rules_3").unlink()
+        self.export = "".join(f"{report}OBX|2|NM|^Size||{i}|mm\r" for i, report in enumerate(reports))
+        self.notes.write_text(self.export)
 
-    def test_the_refusal_gives_the_option_that_resumes_and_a_copy_gets_no_account(self) -> None:
-        shutil.rmtree(self.folder / "runs/federation/adapter")
-        resume = ("train", "federation.toml", "--resume", "federation")
-        setting = shlex.split(self.refusal(*resume).partition("--set ")[2].partition(", or start")[0])
-        self.assertIn("continues after step 1", self.finish(*resume, "--set", *setting))
+    def test_only_the_stored_run_has_them_and_a_copy_gets_no_account(self) -> None:
+        for setting in ((), self.FIRST):
+            shutil.rmtree(self.folder / "runs/federation/adapter")
+            self.assertIn("continues after step 1",
+                          self.finish("train", "federation.toml", "--resume", "federation", *setting))
+        self.assertIn("no key `rules`; remove it", self.refusal("train", "federation.toml", *self.FIRST))
         (self.folder / "copy.hl7").write_text(self.export)
         self.write_config("copy.toml", {"riverside": "copy.hl7"})
         self.assertIn("overlap those of 'st-anna'", self.refusal("train", "copy.toml"))
 
-    def test_joined_patients_end_parallel_composition(self) -> None:
-        (self.folder / "notes.hl7").write_text(f"{self.export}{self.HEADER}PID|||p1\rMRG|p2\r")
+    def test_joined_patients_end_parallel_composition_and_hide_no_withdrawal(self) -> None:
+        self.notes.write_text(self.export + self.MERGE)
+        self.assertNotIn("now held out", self.finish("eval", "--run", "federation"))
         self.assertIn("other patients may be held out", self.finish("train", "federation.toml"))
+        self.succeed("withdraw", "p2", "--yes")
+        self.assertIn("withdrawn under IDs that it links", self.refusal("train", "federation.toml"))
+
+    def test_a_withdrawal_does_not_explain_a_change_of_unknown_rules(self) -> None:
+        self.succeed("withdraw", "p7", "--yes")
+        self.notes.write_text(self.export.replace("Biopsy", "Smear") + self.MERGE)
+        self.assertIn("patients that are now held out", self.refusal("eval", "--run", "federation"))
 
 
 if __name__ == "__main__":

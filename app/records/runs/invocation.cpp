@@ -19,7 +19,6 @@ constexpr federation::JsonFormat invocation_format{
     1, 1U << 20, 16, ": not a file that a run has written; give the run's configuration file",
     true};
 
-constexpr const char* second_rules_mark = "reading_rules_2";
 constexpr const char* present_rules_mark = "reading_rules_3";
 
 std::filesystem::path file_in(const std::filesystem::path& run_folder) {
@@ -111,10 +110,6 @@ Result<Document> document_of_run(const std::filesystem::path& run_folder) {
 
 Status mark_reading_rules(const std::filesystem::path& run_folder) {
   return write_file_atomically(run_folder / present_rules_mark, ByteView{});
-}
-
-bool has_second_reading_rules(const std::filesystem::path& run_folder) {
-  return is_there(run_folder / present_rules_mark) || is_there(run_folder / second_rules_mark);
 }
 
 bool keep_earlier_reading(const std::filesystem::path& run_folder,

@@ -39,9 +39,6 @@ Result<Document> document_of_run(const std::filesystem::path& run_folder);
 /// Marks a new run as one that reads its notes by the present rules. Errors: io.
 Status mark_reading_rules(const std::filesystem::path& run_folder);
 
-/// Returns whether the run's ReadOptions::rules default to version 2.
-bool has_second_reading_rules(const std::filesystem::path& run_folder);
-
 /// Sets ReadOptions::is_of_earlier_run for all hospitals if the run lacks the mark of the present
 /// rules, and returns whether it does.
 bool keep_earlier_reading(const std::filesystem::path& run_folder,

@@ -17,11 +17,10 @@ namespace hippocrypt::app {
 
 /// Names the options that restore the reading of earlier releases.
 inline constexpr const char* earlier_reading_advice =
-    "to read them as an earlier release did, add what applies to notes = {path = \"...\"}: rules = "
-    "\"1\", markup = "
-    "\"keep\", similar_ids = \"different\", patient = \"COLUMN\", or for a folder patient = "
-    "\"folder1\" with split = \"none\"; if nothing applies, resume with the file that `hippocrypt "
-    "notes convert` of that release writes";
+    "to read them as an earlier release did, add what applies to notes = {path = \"...\"}: "
+    "markup = \"keep\", similar_ids = \"different\", patient = \"COLUMN\", or for a folder "
+    "patient = \"folder1\" with split = \"none\"; if nothing applies, resume with the file that "
+    "`hippocrypt notes convert` of that release writes";
 
 struct NotesChange {
   std::string sentence;          ///< gives the cause, and how to get the run's notes back
@@ -35,7 +34,8 @@ Result<std::vector<federation::Setting>> kept_settings(const std::filesystem::pa
                                                        const std::string& hospital);
 
 /// Does what keep_earlier_reading does, and returns the same. It also reads such a run's notes, to
-/// give each hospital the encoding with which they have the fingerprint that the run has kept.
+/// give each hospital the encoding and the rules with which they have the fingerprint that the run
+/// has kept.
 bool restore_reading(const std::filesystem::path& run_folder, federation::FederationConfig& config);
 
 /// Returns nothing if `chosen`, the notes after choose_participants, are those of the run, or if

@@ -8,6 +8,7 @@
 #include "base/short_hashes.hpp"
 #include "federation/client/data/hidden_withdrawals.hpp"
 #include "federation/client/data/note_tagging.hpp"
+#include "federation/client/data/other_readings.hpp"
 #include "federation/client/data/returning_patients.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
@@ -65,13 +66,16 @@ class CohortSelector {
 
   Result<SelectedPatients> select(bool is_real) {
     const std::size_t all_notes = file_.notes.size();
+    const bool checks_withdrawals = is_real && !withdrawn_.empty();
+    const FormerIds joined =
+        checks_withdrawals ? ids_of_first_rules(hospital_, file_) : FormerIds{};
     leave_out_withdrawn();
     Reading reading{.notes = selected_.digests};
     if (file_.report.has_patients) reading.id_forms = usual_id_forms(file_.notes);
     if (has_account() && file_.report.has_patients)
       HIPPOCRYPT_TRY_VOID(divide_into_cohorts(reading.id_forms));
-    if (is_real && !withdrawn_.empty() && selected_.check.changed_ids.empty())
-      HIPPOCRYPT_TRY_VOID(check_withdrawals_apply(reading));
+    if (checks_withdrawals && selected_.check.changed_ids.empty())
+      HIPPOCRYPT_TRY_VOID(check_withdrawals_apply(reading, joined));
     reading.used = selected_.digests;
     if (is_real) selected_.check.reading = std::make_shared<const Reading>(std::move(reading));
     if (file_.notes.size() == all_notes) return std::move(selected_);
@@ -114,13 +118,15 @@ class CohortSelector {
     });
   }
 
-  Status check_withdrawals_apply(const Reading& reading) {
+  Status check_withdrawals_apply(const Reading& reading, const FormerIds& joined) {
     HIPPOCRYPT_TRY(std::string doubt,
                    doubt_about_withdrawals(home_, account_name(config_, hospital_), withdrawn_,
                                            reading, file_.report.has_patients));
     const auto has_withdrawn = [this](const std::string& id) { return withdrawn_.has_id(id); };
     if (std::ranges::any_of(former_, has_withdrawn))
       doubt = "holds patients who have withdrawn under IDs that were read in another encoding";
+    if (std::ranges::any_of(joined, has_withdrawn))
+      doubt = "holds patients who have withdrawn under IDs that it links to other IDs";
     if (doubt.empty()) return {};
     selected_.check.changed_ids = fmt::format(
         "{} {}; read it with the IDs that they had, or remove their notes and confirm that with "

@@ -61,6 +61,25 @@ std::set<std::string_view> patient_ids_in(const notes::NoteFile& file) {
   return ids;
 }
 
+notes::ReadOptions with_first_rules(notes::ReadOptions options) {
+  options.rules = "1";
+  options.needs_patients = false;
+  return options;
+}
+
+/// Returns the IDs that the export has if it is read in another way, and that `file` lacks.
+FormerIds lost_ids(const std::filesystem::path& path, const notes::ReadOptions& way,
+                   const notes::NoteFile& file) {
+  FormerIds lost;
+  const auto earlier = notes::read_notes(path, way);
+  if (!earlier) return lost;
+  const std::set<std::string_view> present = patient_ids_in(file);
+  for (const notes::Note& note : earlier->notes) {
+    if (!present.contains(note.patient_id)) lost.insert(note.patient_id);
+  }
+  return lost;
+}
+
 /// Adds the other version of the rules for pairs, which may give other texts and other IDs.
 void add_other_pair_readings(notes::ReadOptions own, const notes::NoteFile& file,
                              std::vector<notes::ReadOptions>& ways) {
@@ -117,16 +136,21 @@ std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& confi
 }
 
 bool had_other_ids(const HospitalConfig& hospital, const notes::NoteFile& file) {
-  notes::ReadOptions options = hospital.note_fields;
+  const notes::ReadOptions& options = hospital.note_fields;
   // Without patients, an ID is derived from the text and its facts.
   const bool may_differ = file.report.has_patients
                               ? file.report.count_of("joined_patients") > 0
                               : !other_ways_to_read(options, file.report).empty();
   if (!may_differ || hospital.notes.empty() || options.has_first_rules()) return false;
-  options.rules = "1";
-  options.needs_patients = false;
-  const auto earlier = notes::read_notes(hospital.notes, options);
+  const auto earlier = notes::read_notes(hospital.notes, with_first_rules(options));
   return earlier && patient_ids_in(*earlier) != patient_ids_in(file);
+}
+
+FormerIds ids_of_first_rules(const HospitalConfig& hospital, const notes::NoteFile& file) {
+  if (hospital.notes.empty() || !file.report.has_patients ||
+      !has_finding(file.report, &notes::Finding::changes_reading))
+    return {};
+  return lost_ids(hospital.notes, with_first_rules(hospital.note_fields), file);
 }
 
 FormerIds former_ids(const HospitalConfig& hospital, const notes::NoteFile& file) {
@@ -136,14 +160,8 @@ FormerIds former_ids(const HospitalConfig& hospital, const notes::NoteFile& file
       (file.report.has_patients &&
        std::ranges::all_of(file.notes, is_ascii, &notes::Note::patient_id)))
     return former;
-  for (const notes::ReadOptions& way : ways_of_earlier_runs(hospital.note_fields, file.report)) {
-    const auto earlier = notes::read_notes(hospital.notes, way);
-    if (!earlier) continue;
-    const std::set<std::string_view> present = patient_ids_in(file);
-    for (const notes::Note& note : earlier->notes) {
-      if (!present.contains(note.patient_id)) former.insert(note.patient_id);
-    }
-  }
+  for (const notes::ReadOptions& way : ways_of_earlier_runs(hospital.note_fields, file.report))
+    former.merge(lost_ids(hospital.notes, way, file));
   return former;
 }
 

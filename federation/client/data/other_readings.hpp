@@ -19,6 +19,9 @@ std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& confi
 /// another side of the split.
 bool had_other_ids(const HospitalConfig& hospital, const notes::NoteFile& file);
 
+/// Returns the patient IDs that the first reading rules find in the export, and that `file` lacks.
+FormerIds ids_of_first_rules(const HospitalConfig& hospital, const notes::NoteFile& file);
+
 /// Returns the IDs that a stored run may have read in the export, and that `file` does not have.
 FormerIds former_ids(const HospitalConfig& hospital, const notes::NoteFile& file);
 

@@ -42,6 +42,11 @@ Result<notes::NoteFile> RunNotes::read(std::size_t hospital) {
 
 Result<notes::NoteFile> RunNotes::read_file(const std::filesystem::path& path,
                                             notes::ReadOptions options) const {
+  if (!options.rules.empty() && !options.is_of_earlier_run) {
+    return Error{Errc::invalid_config,
+                 "notes = {...} takes no key `rules`; remove it, since stored runs and accounts "
+                 "find the earlier reading by themselves"};
+  }
   options.needs_patients = config_.privacy.unit == PrivacyUnit::patient;
   const std::string missing_map =
       is_there(options.value_map) ? "" : std::exchange(options.value_map, {});

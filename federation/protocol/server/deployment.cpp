@@ -110,12 +110,11 @@ Status Deployment::rotate(const crypto::MaskNonce& spent) const {
 Result<Deployment::State> Deployment::make_state(const WorkObserver& observer) const {
   const crypto::MaskNonce nonce = book_->nonce();
   remove_other_hints(in_cache("-"), in_cache(nonce_suffix(nonce)), in_cache("-weights"));
-  HIPPOCRYPT_TRY(
-      auto matrices,
-      ServedMatrices::create(
-          {config_, weights_, options_.params, nonce, options_.threads, options_.offer_scalar,
-           options_.blocks, options_.pack, StoredPieces{in_cache("-weights")},
-           StoredPieces{in_cache(nonce_suffix(nonce))}}));
+  HIPPOCRYPT_TRY(auto matrices,
+                 ServedMatrices::create({config_, weights_, options_.params, nonce,
+                                         options_.threads, options_.offer_scalar, options_.blocks,
+                                         options_.pack, StoredPieces{in_cache("-weights")},
+                                         StoredPieces{in_cache(nonce_suffix(nonce))}}));
   HIPPOCRYPT_TRY(const auto prepared,
                  matrices->prepare(options_.needed, options_.states_hashes, observer));
   return State{std::make_shared<const ProductService>(std::move(matrices)), nonce, prepared};
