@@ -38,9 +38,9 @@ def compare_perplexity(program: Program, files: ModelFiles, model: nn.Module, no
         total = sum(summed_loss(model, [each]).item() * each.learned for each in sentences)
     reference = math.exp(total / predicted)
     print(f"perplexity on {predicted} tokens: PyTorch {reference:.4f}")
-    for oracle in arguments.oracle:
+    for oracle in arguments.backend:
         result = program.run("eval", "perplexity", "--model", files.folder, "--text", file,
-                             "--window", WINDOW, "--oracle", oracle, "--json").result()
+                             "--window", WINDOW, "--backend", oracle, "--json").result()
         if result["predicted"] != predicted:
             raise SystemExit(f"the program predicted {result['predicted']} tokens, not {predicted}")
         print(f"  {oracle}: {result['perplexity']:.4f}, "
@@ -64,7 +64,7 @@ def program_gradient(program: Program, files: ModelFiles, start: Path, sentences
                                'training.optimizer = "sgd"', "training.learning_rate = 1.0",
                                "privacy.noise_multiplier = 0", f"privacy.clip = {CLIP}",
                                "secagg.enabled = false", *settings)
-    run = program.train("simulate", config, "--oracle", oracle, "--continue", start)
+    run = program.train("simulate", config, "--backend", oracle, "--from-adapter", start)
     before, after = (load_file(folder / "adapter_model.safetensors")
                      for folder in (start, run.folder / "adapter"))
     return {name: before[name] - after[name] for name in before}
@@ -105,7 +105,7 @@ def compare_gradients(program: Program, files: ModelFiles, model: nn.Module, not
         return rows
 
     print(f"{'gradient beside PyTorch':<35}   cosine     of A     of B     norm")
-    size, oracles = arguments.sentences, arguments.oracle
+    size, oracles = arguments.sentences, arguments.backend
     sentences = files.sample(notes, size * arguments.groups)
     groups = [measure_group(f"sentences {at + 1} to {at + size}", sentences[at:at + size], oracles)
               for at in range(0, len(sentences), size)]

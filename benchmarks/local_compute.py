@@ -64,7 +64,7 @@ def parse_arguments() -> argparse.Namespace:
                           help="Sentences in one more, larger group; 0: none; default: 50")
     accuracy.add_argument("--tokens", type=int, default=8000,
                           help="Held-out tokens for the perplexity; 0: none; default: 8000")
-    accuracy.add_argument("--oracle", nargs="+", default=["plain-int8", "plain-fp32"],
+    accuracy.add_argument("--backend", nargs="+", default=["plain-int8", "plain-fp32"],
                           help="Compute backends; default: plain-int8 plain-fp32")
 
     add_count(generate, "--tokens", 128, "Tokens to generate")

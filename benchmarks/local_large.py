@@ -17,7 +17,7 @@ def main(program: Program, arguments: argparse.Namespace) -> None:
     config = program.configure(model, notes, "run.steps_per_round = 1", 'adapter.mode = "lora"',
                                "privacy.noise_multiplier = 1.0")
     for start in ("first", "second"):
-        run = program.train("train", config, "--oracle", "plain-int8", HIPPOCRYPT_CACHE=cache)
+        run = program.train("train", config, "--backend", "plain-int8", HIPPOCRYPT_CACHE=cache)
         step = run.events("steps")[0]
         if step["loss"] is None or step["rejected_units"] > 0:
             raise SystemExit("the step's loss or gradient is not finite")

@@ -64,7 +64,7 @@ def main(program: Program, arguments: argparse.Namespace) -> None:
     size = peer.fastest_size(sentences, arguments.micro_batches)
     ours, theirs, onednn, peaks = [], [], [], []
     for _ in range(arguments.repeats):
-        run = program.train("train", config, "--oracle", "plain-int8")
+        run = program.train("train", config, "--backend", "plain-int8")
         first, second = run.times("step")
         counted = run.events("steps")[1]["tokens_per_second"] * (second - first)
         if abs(counted / tokens - 1) > 0.01 + 0.005 / (second - first):  # times are in whole ms

@@ -98,7 +98,7 @@ std::vector<std::string> generate_command(const Json& body) {
   add_flag(arguments, "--model", text_in(body, "model"));
   add_flag(arguments, "--adapter", text_in(body, "adapter"));
   add_flag(arguments, body.contains("messages") ? "--conversation" : "--prompt-file", "/dev/stdin");
-  if (is_set(body, "encrypted")) arguments.emplace_back("--oracle=encrypted");
+  if (is_set(body, "encrypted")) arguments.emplace_back("--backend=encrypted");
   if (is_set(body, "base")) arguments.emplace_back("--without-adapter");
   // Unlike --greedy, this keeps an adapter's beam search.
   if (!body.contains("greedy") || is_set(body, "greedy")) arguments.emplace_back("--temperature=0");
@@ -175,7 +175,8 @@ std::string histograms(std::vector<ChartSeries> series) {
 Result<Bytes> sent_once(const net::HttpExchange& exchange, const Json& body,
                         const std::filesystem::path& file) {
   std::vector<std::string> arguments = generate_command(body);
-  for (const std::string flag : {"--oracle=encrypted", "--max-tokens=1"}) arguments.push_back(flag);
+  for (const std::string flag : {"--backend=encrypted", "--max-tokens=1"})
+    arguments.push_back(flag);
   arguments.push_back("--record-request=" + file.string());
   HIPPOCRYPT_TRY_VOID(output_of(arguments, exchange, input_of(body)));
   return read_file(file, most_record_bytes);

@@ -116,7 +116,7 @@ TEST_F(BadConfigProgramTest, BrokenOverridesAreRefused) {
 /// As `plan` refuses it, and not after every round without it.
 TEST_F(BadConfigProgramTest, AHospitalWhoseLotsCanNeverFitIsRefusedBeforeTheFirstRound) {
   const std::string example = in_source("configs/three_hospitals.toml");
-  expect_refused(run({"simulate", example, "--oracle", "plain-int8", "--runs", "out", "--set",
+  expect_refused(run({"simulate", example, "--backend", "plain-int8", "--runs", "out", "--set",
                       "privacy.ledger=run", "--set", "privacy.noise_multiplier=1", "--set",
                       "privacy.sampling_rate=0.1", "--set", "encryption.train_tiles=2"}),
                  2, {"batches are too large for a step's token capacity"});
@@ -124,7 +124,7 @@ TEST_F(BadConfigProgramTest, AHospitalWhoseLotsCanNeverFitIsRefusedBeforeTheFirs
 
 TEST_F(BadConfigProgramTest, ARunsFolderThatCannotBeMadeIsAnError) {
   write_bytes(folder() / "file", "");
-  expect_refused(run({"simulate", "federation.toml", "--oracle", "plain-int8", "--runs", "file"}),
+  expect_refused(run({"simulate", "federation.toml", "--backend", "plain-int8", "--runs", "file"}),
                  1, {"file"});
 }
 

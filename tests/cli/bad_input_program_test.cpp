@@ -24,7 +24,7 @@ class BadInputProgramTest : public SimulateProgramTest {
   // A loading error comes before the run has a folder.
   void expect_no_start(const Words& parts) const {
     for (const char* oracle : {"plain-int8", "encrypted"}) {
-      expect_refused(simulate({"--oracle", oracle}), 1, parts);
+      expect_refused(simulate({"--backend", oracle}), 1, parts);
       EXPECT_FALSE(std::filesystem::exists(folder() / "out"));
     }
   }
@@ -163,7 +163,7 @@ TEST_F(BadInputProgramTest, TrainingThatDivergesIsAnErrorNotAWaitForEver) {
   for (const char* oracle : {"plain-int8", "encrypted"}) {
     for (const char* steps : {"run.steps_per_round=1", "run.steps_per_round=3"}) {
       const Outcome outcome =
-          simulate({"--oracle", oracle, "--set", "training.learning_rate=1e39", "--set", steps});
+          simulate({"--backend", oracle, "--set", "training.learning_rate=1e39", "--set", steps});
       expect_refused(outcome, 1, {"every hospital failed"});
       EXPECT_TRUE(contains(outcome.err, "0 contributed")) << outcome.err;
     }

@@ -81,7 +81,7 @@ TEST(AccountsSummary, KeepsTheLargestSpendersOfAHundredWithinTwentyLines) {
 }
 
 TEST_F(BudgetProgramTest, ANameIsLookedUpUnderRuns) {
-  ASSERT_EQ(run({"simulate", "federation.toml", "--oracle", "plain-int8"}).exit_code, 0);
+  ASSERT_EQ(run({"simulate", "federation.toml", "--backend", "plain-int8"}).exit_code, 0);
   EXPECT_EQ(run({"budget", "tiny"}).exit_code, 0);
   EXPECT_EQ(run({"budget", "runs/tiny"}).exit_code, 0);
 }

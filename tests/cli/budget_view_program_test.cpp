@@ -104,8 +104,8 @@ TEST_F(BudgetViewProgramTest, TheStatementSaysWhatIsClaimedAndAssumed) {
 TEST_F(BudgetViewProgramTest, WatchFollowsARunToItsEnd) {
   const test_support::VerboseOutput verbose;
   RunningProgram training{folder(),
-                          {"simulate", "federation.toml", "--runs", "out", "--oracle", "plain-int8",
-                           "--set", "run.rounds=3"}};
+                          {"simulate", "federation.toml", "--runs", "out", "--backend",
+                           "plain-int8", "--set", "run.rounds=3"}};
   ASSERT_TRUE(training.wait_for_line("round 1/3"));
   std::filesystem::create_directories(folder() / "watcher");  // with an out.txt of its own
   RunningProgram watcher{folder() / "watcher",

@@ -61,7 +61,7 @@ TEST_F(EvalProgramTest, EveryOracleGivesNearlyTheSamePerplexity) {
   write("a.txt", "Chest pain at rest since yesterday. Troponin raised. No fever, no cough.");
   const auto nll = [&](const char* oracle) {
     const json document = printed_json(perplexity({"--text", "a.txt", "--window", "16", "--json",
-                                                   "--oracle", oracle, "--params", "rlwe1024"}));
+                                                   "--backend", oracle, "--params", "rlwe1024"}));
     EXPECT_EQ(document.at("bytes_up").get<std::uint64_t>() > 0,
               std::string{oracle}.rfind("encrypted", 0) == 0);
     return document.at("mean_nll").get<double>();
@@ -81,11 +81,11 @@ TEST_F(EvalProgramTest, ABlindHeadGivesNearlyTheSamePerplexity) {
   };
   const json exact = document({});
   for (const char* oracle : {"plain-fp32", "plain-int8", "encrypted"}) {
-    const json blind = document({"--oracle", oracle, "--blind-head"});
+    const json blind = document({"--backend", oracle, "--blind-head"});
     EXPECT_NEAR(blind.at("mean_nll").get<double>(), exact.at("mean_nll").get<double>(), 0.02)
         << oracle;
     if (std::string{oracle} != "encrypted") continue;
-    const json local = document({"--oracle", oracle});
+    const json local = document({"--backend", oracle});
     EXPECT_GT(blind.at("bytes_down").get<double>(), local.at("bytes_down").get<double>());
   }
 }
@@ -93,7 +93,7 @@ TEST_F(EvalProgramTest, ABlindHeadGivesNearlyTheSamePerplexity) {
 TEST_F(EvalProgramTest, AFullTileOfSeveralWindowsTakesOnePass) {
   const auto up = [&](const char* batch_tokens) {
     const json document = printed_json(
-        perplexity({"--text", notes_of(0).string(), "--window", "8", "--json", "--oracle",
+        perplexity({"--text", notes_of(0).string(), "--window", "8", "--json", "--backend",
                     "encrypted", "--params", "rlwe1024", "--batch-tokens", batch_tokens}));
     return document.at("bytes_up").get<std::uint64_t>();
   };
@@ -105,7 +105,7 @@ TEST_F(EvalProgramTest, ChoiceCountsRightAnswersOverallAndBySubject) {
   write("q.jsonl", questions);
   for (const char* oracle : {"plain-fp32", "encrypted"}) {
     const json document = printed_json(
-        choice({"--data", "q.jsonl", "--json", "--oracle", oracle, "--params", "rlwe1024"}));
+        choice({"--data", "q.jsonl", "--json", "--backend", oracle, "--params", "rlwe1024"}));
     EXPECT_EQ(document.at("questions"), 2);
     EXPECT_EQ(document.at("decided_by"), "mean");
     EXPECT_EQ(document.at("accuracy"), document.at("accuracy_by_mean"));
@@ -139,7 +139,7 @@ TEST_F(EvalProgramTest, MistakesOnTheCommandLineExitWithTwo) {
   expect_refused(perplexity(), 2, {"--text"});
   expect_refused(perplexity({"--text", "a.txt", "--window", "1"}), 2, {"--window"});
   expect_refused(perplexity({"--text", "a.txt", "--window", "9999"}), 2, {"--window"});
-  expect_refused(perplexity({"--text", "a.txt", "--oracle", "magic"}), 2, {"--backend", "magic"});
+  expect_refused(perplexity({"--text", "a.txt", "--backend", "magic"}), 2, {"--backend", "magic"});
   expect_refused(perplexity({"--text", "a.txt", "--params", "rlwe7"}), 2, {"--params", "rlwe7"});
   expect_refused(choice(), 2, {"--data"});
   expect_refused(choice({"--data", "q.jsonl", "--format", "mmlu"}), 2, {"format"});

@@ -63,7 +63,7 @@ TEST_F(GenerateProgramTest, TheSeedDecidesWhatIsDrawn) {
 TEST_F(GenerateProgramTest, EncryptedTrafficFollowsTheNumberOfTokens) {
   const auto up = [&](const Words& more) {
     const json document =
-        generated(concat(more, {"--greedy", "--oracle", "encrypted", "--params", "rlwe1024"}));
+        generated(concat(more, {"--greedy", "--backend", "encrypted", "--params", "rlwe1024"}));
     EXPECT_GT(document.at("bytes_down"), 0);
     return document.at("bytes_up").get<double>();
   };
@@ -76,7 +76,7 @@ TEST_F(GenerateProgramTest, EncryptedTrafficFollowsTheNumberOfTokens) {
 TEST_F(GenerateProgramTest, TheServerSeesAPromptsLengthOnlyAsAPowerOfTwo) {
   const auto request_bytes = [&](const std::string& prompt, int tokens) {
     const json document = printed_json(
-        generate({"--prompt", prompt, "--max-tokens", "1", "--json", "--oracle", "encrypted",
+        generate({"--prompt", prompt, "--max-tokens", "1", "--json", "--backend", "encrypted",
                   "--params", "rlwe1024", "--record-request", "request.bin"}));
     EXPECT_EQ(document.at("prompt_tokens"), tokens);
     return std::filesystem::file_size(folder() / "request.bin");
@@ -91,8 +91,8 @@ TEST_F(GenerateProgramTest, ABlindHeadCostsTrafficAndSaysTheSame) {
     return generated(concat(more, {"--greedy", "--params", "rlwe1024"}));
   };
   EXPECT_EQ(with({"--blind-head"}).at("outputs"), with({}).at("outputs"));
-  const json local = with({"--oracle", "encrypted"});
-  const json blind = with({"--oracle", "encrypted", "--blind-head"});
+  const json local = with({"--backend", "encrypted"});
+  const json blind = with({"--backend", "encrypted", "--blind-head"});
   EXPECT_EQ(blind.at("outputs").size(), 1U);
   EXPECT_GT(blind.at("bytes_down").get<double>(), local.at("bytes_down").get<double>());
   EXPECT_GT(blind.at("bytes_up").get<double>(), local.at("bytes_up").get<double>());
@@ -136,7 +136,7 @@ TEST_F(GenerateProgramTest, AConversationAnswersEveryLineKnowingTheOnesBefore) {
   EXPECT_EQ(answers("", "--chat").at("outputs").size(), 0U);
   // What was said before is not sent again.
   const auto tokens_sent = [&](const std::string& input) {
-    const json done = answers(input, "--chat --oracle encrypted --params rlwe1024");
+    const json done = answers(input, "--chat --backend encrypted --params rlwe1024");
     return done.at("bytes_up").get<double>();
   };
   const double a_token = tokens_sent("a\n") / (one.at("prompt_tokens").get<double>() + 1.0);
@@ -159,7 +159,7 @@ TEST_F(GenerateProgramTest, AWrittenConversationIsAnsweredLikeASpokenOne) {
 
 TEST_F(GenerateProgramTest, ARecordedRequestIsWhatTheServerGotAndNeverTheSame) {
   const auto record = [this](const char* file) {
-    succeeded(generate({"--prompt", "Chest pain", "--max-tokens", "1", "--oracle", "encrypted",
+    succeeded(generate({"--prompt", "Chest pain", "--max-tokens", "1", "--backend", "encrypted",
                         "--record-request", file}));
     return read_bytes(folder() / file);
   };
@@ -184,7 +184,7 @@ TEST_F(GenerateProgramTest, AConversationNeedsATemplateThatWeKnow) {
 
 TEST_F(GenerateProgramTest, CtrlCKeepsWhatThereIs) {
   RunningProgram child{folder(),
-                       {"generate", "--model", "model", "--prompt", "Chest pain", "--oracle",
+                       {"generate", "--model", "model", "--prompt", "Chest pain", "--backend",
                         "encrypted", "--greedy", "--max-tokens", "80", "--json", "--batch", "200"}};
   // However fast the machine: it is installed before the model is opened, and looked at after every
   // token.
@@ -205,7 +205,7 @@ TEST_F(GenerateProgramTest, MistakesOnTheCommandLineExitWithTwo) {
       {{"--prompt", "a", "--top-p", "0"}, "top_p"},
       {{"--prompt", "a", "--max-tokens", "0"}, "max-tokens"},
       {{"--prompt", "a", "--batch", "0"}, "batch"},
-      {{"--prompt", "a", "--oracle", "magic"}, "--backend"}};
+      {{"--prompt", "a", "--backend", "magic"}, "--backend"}};
   for (const auto& [arguments, part] : mistakes) {
     expect_refused(generate(arguments), 2, {part});
   }

@@ -27,13 +27,13 @@ TEST_F(InitProgramTest, FlagsWriteAFileThatTrains) {
   EXPECT_THAT(written.out, HasSubstr("hippocrypt train a.toml"));
   EXPECT_THAT(read("a.toml"), HasSubstr("title = \"Köln 1\""));
   const Outcome trained = succeeded(
-      run("train a.toml --oracle plain-int8 --set run.rounds=1 --set privacy.ledger=run"));
+      run("train a.toml --backend plain-int8 --set run.rounds=1 --set privacy.ledger=run"));
   EXPECT_THAT(trained.out, HasSubstr(" of 8 spent"));
 }
 
 TEST_F(InitProgramTest, PracticeRoundsAndOracleStandInTheFile) {
   succeeded(
-      run("init --epsilon 8 --patients 100 -o a.toml --rounds 1 --oracle plain-int8 --practice "
+      run("init --epsilon 8 --patients 100 -o a.toml --rounds 1 --backend plain-int8 --practice "
           "--set run.seed=3 --set training.optimizer=sgd --set training.learning_rate=0.1 "
           "--model" +
           word(model()) + " --notes" + word("Köln 1.csv")));

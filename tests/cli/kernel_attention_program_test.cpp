@@ -16,7 +16,7 @@ class KernelAttentionTest : public ProgramRunner {
 
 TEST_F(KernelAttentionTest, AModelKeepsItThroughTrainingAndMerging) {
   output_of("pretrain --notes data/hospitals/lakeview.jsonl --tokenizer " + in_source() +
-            "/data/model/tokenizer.json --hidden 32 --blocks 1 --ffn 32 --steps 3 --attention "
+            "/data/model/tokenizer.json --hidden 32 --layers 1 --ffn 32 --steps 3 --attention "
             "gaussian --out made");
   output_of(
       "train train_one_hospital --set model.path=$PWD/made --set model.attention=gaussian "

@@ -124,7 +124,7 @@ TEST_F(ModelProgramTest, InspectsShapeCostsAndErrors) {
   EXPECT_GT(error, 0.001);
   EXPECT_LT(error, 0.02);
 
-  const Outcome text = succeeded(run({"model", "inspect", "model", "--blocks"}));
+  const Outcome text = succeeded(run({"model", "inspect", "model", "--layers"}));
   EXPECT_TRUE(contains_all(
       text.out, {"hints at N = 2048", "worst row", "layer 0 qkv", "family", "byte-level BPE"}));
   EXPECT_FALSE(contains(text.out, "warning"));

@@ -107,7 +107,7 @@ TEST_F(PlacementProgramTest, AnAdapterOfTheLastBlocksIsAnOrdinaryAdapter) {
 
 TEST_F(PlacementProgramTest, PlanHasATableOfLines) {
   const auto table =
-      printed_json(with(kept_, {"plan", "federation.toml", "--line", "0.1"}))["placement"];
+      printed_json(with(kept_, {"plan", "federation.toml", "--bandwidth", "0.1"}))["placement"];
   ASSERT_EQ(table["lines"].size(), 4U);
   EXPECT_EQ(table["lines"][0]["fastest"]["server_blocks"], 0);
   EXPECT_GT(table["lines"][1]["server"]["run_seconds"], table["lines"][2]["server"]["run_seconds"]);
@@ -152,7 +152,7 @@ TEST_F(PlacementProgramTest, AStepHasHardlyMoreRoomThanItsLargestLot) {
                    std::to_string(patients), "--set=privacy.sampling_rate=1.0",
                    "--set=privacy.ledger=run", "-o", file}));
     EXPECT_THAT(read_bytes(tiny_.folder() / file), HasSubstr("oracle = \"auto\""));
-    const int tokens = printed_json(run({"plan", file, "--oracle=encrypted", "--no-calibration",
+    const int tokens = printed_json(run({"plan", file, "--backend=encrypted", "--no-calibration",
                                          "--json"}))["network"]["step_tokens"];
     EXPECT_GE(tokens, (patients + 2) * 256);
     EXPECT_LE(tokens, 1.05 * (patients + 2) * 256);

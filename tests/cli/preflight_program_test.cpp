@@ -139,7 +139,7 @@ TEST_F(PreflightProgramTest, PlanRefusesOtherPartiesAndAnotherOracle) {
   write_hospital();
   write_aggregator();
   expect_failure(run("plan hub.toml"), 2, {"hub.toml has role = \"aggregator\""});
-  expect_failure(run("plan site.toml --oracle encrypted"), 2,
+  expect_failure(run("plan site.toml --backend encrypted"), 2,
                  {"--backend is for a federation's file"});
 }
 

@@ -62,7 +62,7 @@ TEST_F(ReleasedProgramTest, EveryRunAndLedgerOpens) {
     EXPECT_EQ(run({"report", name}).exit_code, 0) << name;
   }
   EXPECT_EQ(run({"provision", "show", "authority"}).exit_code, 0);
-  succeeded(run({"generate", "--model", "model", "--adapter", "runs/study/adapter", "--oracle",
+  succeeded(run({"generate", "--model", "model", "--adapter", "runs/study/adapter", "--backend",
                  "plain-int8", "--prompt", "The patient", "--max-tokens", "3"}));
 }
 

@@ -179,19 +179,19 @@ Outcome SimulateProgramTest::simulate(const Words& more) const {
 }
 
 Outcome SimulateProgramTest::simulate_plain(const Words& more) const {
-  return simulate(concat(more, {"--oracle", "plain-int8"}));
+  return simulate(concat(more, {"--backend", "plain-int8"}));
 }
 
 Words SimulateProgramTest::training(const Words& more) {
   const Words words =
-      concat({"train", "federation.toml", "--runs", "out", "--oracle", "plain-fp32"}, more);
+      concat({"train", "federation.toml", "--runs", "out", "--backend", "plain-fp32"}, more);
   const bool is_named = std::find(more.begin(), more.end(), "--hospital") != more.end();
   return is_named ? words : concat(words, {"--hospital", "cardiology"});
 }
 
 Words SimulateProgramTest::long_run(const std::string& oracle) {
   return concat(
-      {"simulate", "federation.toml", "--runs", "out", "--oracle", oracle},
+      {"simulate", "federation.toml", "--runs", "out", "--backend", oracle},
       overriding({"run.rounds=100000", "privacy.budget=inf", "encryption.train_tiles=16"}));
 }
 

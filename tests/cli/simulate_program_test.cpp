@@ -90,7 +90,7 @@ TEST_F(SimulateProgramTest, OverridesAndOraclesComeFromTheCommandLine) {
   for (const char* name : {"plain-fp32", "plain-int8", "encrypted"}) {
     const std::string oracle = name;
     const json document = printed_json(simulate(
-        {"--json", "--oracle", oracle, "--set", "run.rounds=1", "--set", "run.name=" + oracle}));
+        {"--json", "--backend", oracle, "--set", "run.rounds=1", "--set", "run.name=" + oracle}));
     EXPECT_EQ(document.at("oracle"), oracle);
     EXPECT_EQ(document.at("rounds"), 1);
     EXPECT_EQ(document.at("bytes_up").get<std::uint64_t>() > 0, oracle == "encrypted");
@@ -100,7 +100,7 @@ TEST_F(SimulateProgramTest, OverridesAndOraclesComeFromTheCommandLine) {
 
 TEST_F(SimulateProgramTest, AWrongOracleIsRefusedWithTheChoices) {
   for (const char* oracle : {"homomorphic", "plain", "", "a\"b", "x\ny"}) {
-    expect_config_error({"--oracle", oracle}, {"plain-fp32", "plain-int8", "encrypted"});
+    expect_config_error({"--backend", oracle}, {"plain-fp32", "plain-int8", "encrypted"});
   }
 }
 
@@ -114,7 +114,7 @@ TEST_F(SimulateProgramTest, ASecondRunGetsAFolderOfItsOwn) {
 
 TEST_F(SimulateProgramTest, AClosedStandardErrorDoesNotEndUpInTheRunsFiles) {
   succeeded(
-      run_in_shell(folder(), "simulate federation.toml --runs out --oracle plain-int8 <&- 2>&-"));
+      run_in_shell(folder(), "simulate federation.toml --runs out --backend plain-int8 <&- 2>&-"));
   std::ifstream metrics{run_folder() / "metrics.jsonl"};
   std::size_t lines = 0;
   for (std::string line; std::getline(metrics, line); ++lines) {
@@ -158,7 +158,7 @@ TEST_F(SimulateProgramTest, MetricsPortSaysWhereThePageIs) {
 
 TEST_F(SimulateProgramTest, AFullStandardOutputIsAFailure) {
   const Outcome outcome =
-      run_in_shell(folder(), "simulate federation.toml --runs out --oracle plain-int8 >/dev/full");
+      run_in_shell(folder(), "simulate federation.toml --runs out --backend plain-int8 >/dev/full");
   expect_failure(outcome, 1, {"error: standard output"});
 }
 

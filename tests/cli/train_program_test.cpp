@@ -72,7 +72,7 @@ TEST_F(TrainProgramTest, ABlindHeadTrainsOnEveryOracle) {
     const auto more =
         plain({"--set", "encryption.blind_head=true", "--set", "run.name=" + std::string{oracle}});
     const json document = printed_json(run({"train", "federation.toml", "--runs", "out", "--json",
-                                            "--oracle", oracle, "--hospital", "oncology"},
+                                            "--backend", oracle, "--hospital", "oncology"},
                                            more));
     losses.push_back(document.at("loss_after").get<double>());
     bytes.push_back(document.at("bytes_down").get<double>());

@@ -173,7 +173,7 @@ class ConsoleTest(unittest.TestCase):
     def test_6_runs_of_others_are_listed_too(self) -> None:
         subprocess.run([PROGRAM, "simulate", "three_hospitals", "--set=run.rounds=1", "--set=run.steps_per_round=1",
                         "--set=training.max_note_tokens=16", "--set=training.max_patient_tokens=16",
-                        "--oracle=plain-int8"], cwd=self.console.folder, check=True, capture_output=True,
+                        "--backend=plain-int8"], cwd=self.console.folder, check=True, capture_output=True,
                        env=os.environ | {"OMP_WAIT_POLICY": "passive"})
         self.go("#/")
         self.browser.see("three_hospitals")

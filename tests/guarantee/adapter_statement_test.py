@@ -44,7 +44,7 @@ class AdapterStatementTest(FrontEndTest):
                      (self.folder / "runs/first/adapter/README.md").read_text()):
             for part in (first["headline"], "two or more hospitals", "settings that were taken from the notes"):
                 self.assertIn(part, view)
-        second = self.run_study("simulate", "second", NOISE, "--continue", "first")
+        second = self.run_study("simulate", "second", NOISE, "--from-adapter", "first")
         self.assertEqual([run["run"] for run in second["runs"]], ["first", "second"])
         self.assertTrue(1 <= second["epsilon"] / self.spent("second") < 2, "it allows for crashes")
 
@@ -61,7 +61,7 @@ class AdapterStatementTest(FrontEndTest):
         self.assertEqual((first["status"], first["warnings"]), ("private", []))
         alone = self.statement("runs/first/alone/b/adapter")
         self.assertEqual(([one["name"] for one in alone["hospitals"]], alone["epsilon"]), (["b"], first["epsilon"]))
-        second = self.run_study("simulate", "second", NOISE, "--continue", "first")
+        second = self.run_study("simulate", "second", NOISE, "--from-adapter", "first")
         self.assertTrue(1.1 < second["epsilon"] / first["epsilon"] < 2)
 
     def test_a_ledger_of_the_run_on_marked_notes_is_refused(self) -> None:
@@ -71,7 +71,7 @@ class AdapterStatementTest(FrontEndTest):
 
     def test_nothing_that_descends_from_a_run_without_noise_is_private(self) -> None:
         self.run_study("train", "plain", NO_NOISE)
-        self.run_study("simulate", "continued", NOISE, "--continue", "plain", "--allow-not-private")
+        self.run_study("simulate", "continued", NOISE, "--from-adapter", "plain", "--allow-not-private")
         base = ("--model", MODEL, "--adapter", "runs/plain/adapter")
         self.succeed("adapter", "export", *base, "--peft", "exported", "--gguf", "exported.gguf")
         self.succeed("merge", *base, "--out", "merged")
@@ -92,7 +92,7 @@ class AdapterStatementTest(FrontEndTest):
         shutil.copy(self.folder / "runs/private/adapter" / FILE, self.folder / "runs/plain/adapter")
         (self.folder / "runs/private/adapter" / FILE).unlink()
         for parent in ("plain", "private"):
-            child = self.run_study("simulate", f"from-{parent}", NOISE, "--continue", parent)
+            child = self.run_study("simulate", f"from-{parent}", NOISE, "--from-adapter", parent)
             self.assertEqual((child["status"], child["epsilon"], child["unknown_origin"]), ("unconfirmed", None, True))
         (self.folder / "runs/private/adapter" / FILE).write_text('{"version": 1, "runs": 3')
         self.assertIn("damaged", self.refusal("merge", "--model", MODEL, "--adapter", "runs/private/adapter",

@@ -8,7 +8,7 @@ import unittest
 from front_end import FrontEndTest, Terminal
 from program import MODEL
 
-INIT = ("init", "--model", MODEL, "--epsilon", "8", "--patients", "50", "--oracle", "plain-int8")
+INIT = ("init", "--model", MODEL, "--epsilon", "8", "--patients", "50", "--backend", "plain-int8")
 ROLE = ("init", "--role", "hospital", "--name", "st-anna", "--aggregator", "localhost:8443")
 
 

@@ -111,7 +111,7 @@ class NeighboursTest(ProgramTest):
         self.write_notes(adapter.word)
         write_adapter(self.folder / "sent", self.folder / "start", (adapter.size / SCALE, adapter.head),
                       adapter.cancels, trains_a="lora" in mode)
-        process = self.start(*self.command(f"adapter.mode={mode}", *settings), "--continue", "sent", **variables)
+        process = self.start(*self.command(f"adapter.mode={mode}", *settings), "--from-adapter", "sent", **variables)
         self.printed = "".join(process.communicate())
         return process.returncode, self.printed
 

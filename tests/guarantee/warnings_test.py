@@ -107,7 +107,7 @@ class WarningsTest(FrontEndTest):
                         ("eval", "choice", "--data", questions, "--limit", "1"),
                         ("extract", "one.csv")):
             with self.subTest(command[:2]):
-                process = self.start(*command, "--model", MODEL, "--oracle", "encrypted", "--params", "rlwe1024")
+                process = self.start(*command, "--model", MODEL, "--backend", "encrypted", "--params", "rlwe1024")
                 self.assertIn(SMALL_MARGIN, next(process.stderr or iter(()), ""))
                 process.kill()
 

@@ -27,7 +27,7 @@ class PackedModelTest(ProgramTest):
     def test_inference_packs_by_default_and_only_once(self) -> None:
         generate = ("generate", "--model", str(REAL_MODEL), "--greedy", "--max-tokens", "2",
                     "--prompt", "The capital of France is")
-        self.assertFalse(self.packs(*generate, "--oracle", "plain-fp32"))
+        self.assertFalse(self.packs(*generate, "--backend", "plain-fp32"))
         self.assertTrue(self.packs(*generate))
         self.assertFalse(self.packs(*generate))
         self.assertIn("Paris", self.succeed(*generate))

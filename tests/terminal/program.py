@@ -69,5 +69,5 @@ class ProgramTest(unittest.TestCase):
         brief = ("--set", "training.max_note_tokens=16", "--set", "training.max_patient_tokens=16") if is_brief else ()
         notes = sorted((SOURCE / "data/hospitals").glob("*.jsonl"))[:hospitals]
         self.succeed("init", "--model", model, "--notes", *notes, "--epsilon", "8", "--patients", "500",
-                     "--rounds", "2", "--practice", "--oracle", "plain-int8", "--set", "run.steps_per_round=2",
+                     "--rounds", "2", "--practice", "--backend", "plain-int8", "--set", "run.steps_per_round=2",
                      "--set", "privacy.sampling_rate=0.04", *brief, "--output", output)

@@ -12,7 +12,7 @@ from typing import Any
 from program import MODEL, ProgramTest
 
 INIT = ("init", "--model", MODEL, "--epsilon", "8", "--patients", "60", "--rounds", "1", "--practice",
-        "--oracle", "plain-int8", "--set", "run.steps_per_round=1")
+        "--backend", "plain-int8", "--set", "run.steps_per_round=1")
 LABELS = 'type = "classification"\nlabels = ["a", "b"]\n'
 KINDS = 'type = "extraction"\nkinds = ["drug"]\n'
 

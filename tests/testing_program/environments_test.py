@@ -169,7 +169,7 @@ class MachineTest(ProgramTest):
     def test_a_model_beyond_the_memory_is_refused_but_the_page_cache_is_room(self) -> None:
         if len(pathlib.Path("/proc/swaps").read_text().splitlines()) > 1:
             self.skipTest("swap counts as room")
-        generate = ["hippocrypt", "generate", "--model", f"{ROOT}/data/model", "--oracle", "plain-fp32", "--prompt=A"]
+        generate = ["hippocrypt", "generate", "--model", f"{ROOT}/data/model", "--backend", "plain-fp32", "--prompt=A"]
         full = {"memory.max": "1001000000", "memory.current": "1000000000"}
         self.assertRegex(self.run_to_end(*self.in_group("0::/", full), *generate, code=1).stderr, r"\d MB.*\d MB")
         self.run_to_end(*self.in_group("0::/", full | {"memory.stat": "inactive_file 900000000"}), *generate)

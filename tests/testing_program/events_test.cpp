@@ -125,11 +125,11 @@ TEST_F(EventsTest, AStudyGoesOnFromAnEarlierAdapter) {
     return Bytes{};
   };
   const Bytes first = adapter_of("net");
-  auto& again = aggregator({"--run", "more", "--continue", "ne", "--set",
+  auto& again = aggregator({"--run", "more", "--from-adapter", "ne", "--set",
                             "listen.port=" + std::to_string(network_.port)});
   EXPECT_EQ(again.wait(patience), 1);
   EXPECT_THAT(again.output(), HasSubstr("no run")) << "runs are called by their whole names";
-  aggregator({"--run", "more", "--continue", "net"});
+  aggregator({"--run", "more", "--from-adapter", "net"});
   all_hospitals();
   expect_end();
   EXPECT_FALSE(adapter_of("more") == first);
@@ -186,7 +186,7 @@ TEST_F(BlindEventsTest, AHospitalsPartOfAModelWritesTextThroughTheBlindServer) {
   std::vector<std::string> remote{test_paths::hippocrypt, "generate", "--site",
                                   network_.site("oncology").string()};
   std::vector<std::string> local{
-      test_paths::hippocrypt, "generate", "--oracle",
+      test_paths::hippocrypt, "generate", "--backend",
       "plain-int8",           "--model",  (network_.folder() / "model").string()};
   for (auto* words : {&remote, &local})
     words->insert(words->end(), question.begin(), question.end());

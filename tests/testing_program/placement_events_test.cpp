@@ -30,7 +30,7 @@ class PlacementEventsTest : public EventsTest {
 };
 
 TEST_F(PlacementEventsTest, HospitalsOfOneRunMultiplyInDifferentPlaces) {
-  give_part("oncology", {"--home-blocks=1"});
+  give_part("oncology", {"--local-layers=1"});
   replace(network_.folder() / "oncology.toml", "two_trips", "server_blocks = 1\ntwo_trips");
   give_part("neurology", {});
   serve();
@@ -56,7 +56,7 @@ TEST_F(PlacementEventsTest, AServerOnThisMachineIsNotMeasured) {
 TEST_F(PlacementEventsTest, WithoutTheServerHospitalsMultiplyAtHome) {
   // Only a server that may have a GPU is measured on this machine.
   replace(network_.federation(), "[server]\n", "[server]\ndevice = \"auto\"\n");
-  give_part("oncology", {"--home-blocks=2"});
+  give_part("oncology", {"--local-layers=2"});
   aggregator();
   all_hospitals();
   expect_end();

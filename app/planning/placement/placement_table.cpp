@@ -27,7 +27,7 @@ std::string advice_text(const PlacementTable& table) {
   if (least > 0) {
     text += fmt::format(
         "this hospital lacks the weights or the memory for {} of {} layers (see `model client-part "
-        "--home-blocks`)\n          ",
+        "--local-layers`)\n          ",
         least, table.blocks);
   }
   if (least < table.blocks) {
