@@ -105,7 +105,7 @@ std::string kind_times_sentence(federation::FederationConfig own,
       federation::make_local_plan(own, hospital, federation::text_codec(*text), *shape, notes);
   if (!plan) return {};
   federation::NoteTokens tokens;
-  tokens.add(plan->data);
+  tokens.add(own, plan->data);
   const auto duration = [&](bool is_activated) {
     const auto& config = of_kind(is_activated, own, other);
     const federation::TimeModel time{config, *shape, found->circumstances.speeds};

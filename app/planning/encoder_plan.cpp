@@ -49,7 +49,7 @@ class EncoderForecast {
   const std::atomic<bool>& stop() const { return inputs_.stop != nullptr ? *inputs_.stop : never_; }
   double megabits() const { return inputs_.assumed.megabits > 0 ? inputs_.assumed.megabits : 1000; }
   double link_seconds() const {
-    return static_cast<double>(traffic_.products.both()) * 8 / 1e6 / megabits();
+    return federation::seconds_on_link(traffic_.products.both(), megabits());
   }
 
   /// Chooses what --site would, or else --backend.
@@ -83,8 +83,7 @@ class EncoderForecast {
     const auto began = std::chrono::steady_clock::now();
     federation::RunNotes all{config, std::move(inputs_.notes)};
     ProgressListener silent;
-    for (const std::size_t i :
-         inputs_.site ? std::vector{inputs_.site->hospital} : config.all_hospitals()) {
+    for (const std::size_t i : inputs_.planned()) {
       HIPPOCRYPT_TRY(const notes::NoteFile file, all.read(i));
       task::Documents documents;
       for (const notes::Note& note : file.notes)

@@ -5,10 +5,6 @@
 
 namespace hippocrypt::app {
 
-/// Adds one of so many planned hospitals to `work`.
-void count_features(const federation::FederationConfig& config,
-                    const federation::HospitalData& data, std::size_t hospitals, FeatureWork& work);
-
 /// Both are empty for a run that stores no rows.
 std::string head_plan_text(const RunPlan& plan);
 nlohmann::ordered_json head_plan_json(const RunPlan& plan);

@@ -61,7 +61,7 @@ ordered_json network_json(const RunPlan& plan) {
   const Traffic round = plan.network_round(plan.hospitals.front());
   ordered_json out{{"step_tokens", step_tokens(plan.config)}, {"round", traffic_json(round)}};
   out["round_seconds_at_100_mbit"] =
-      federation::seconds_on_link(round, federation::usual_link_rate);
+      federation::seconds_on_link(std::max(round.up, round.down), federation::usual_link_megabits);
   return out;
 }
 

@@ -140,20 +140,21 @@ std::string network_text(const RunPlan& plan) {
       "between machines, a round of one hospital takes {} up and {} down including TLS: {} at {:g} "
       "Mbit/s\n",
       planned_bytes_text(round.up), planned_bytes_text(round.down),
-      duration_text(federation::seconds_on_link(round, federation::usual_link_rate)),
-      federation::usual_link_rate.up);
+      duration_text(federation::seconds_on_link(std::max(round.up, round.down),
+                                                federation::usual_link_megabits)),
+      federation::usual_link_megabits);
   if (!plan.is_alone()) {
     text +=
         fmt::format("          heartbeats add {} bytes every {:g} s\n",
                     plan.hospitals.front().aggregator.heartbeat, plan.config.rounds.heartbeat_s);
   }
   if (!plan.calibration || step.both() == 0) return text;
-  const auto rate = federation::link_rate(
-      round, plan.config.run.steps_per_round * plan.calibration->last_step().seconds);
+  const double seconds = plan.config.run.steps_per_round * plan.calibration->last_step().seconds;
   return text + fmt::format(
                     "          {:.0f} Mbit/s up and {:.0f} down transfer a round as fast as one "
                     "hospital computes it here\n",
-                    rate.up, rate.down);
+                    federation::seconds_on_link(round.up, 1) / seconds,
+                    federation::seconds_on_link(round.down, 1) / seconds);
 }
 
 /// What the peak is made of.

@@ -85,7 +85,7 @@ PhaseSeconds RunPlan::phase_seconds(const federation::FederationConfig& other,
                                     std::uint32_t rounds) const {
   if (!calibration) return {};
   const federation::RunTime own = modelled_time(config), wanted = modelled_time(other);
-  const double preparation = seconds_for_all(calibration->token) * features.tokens;
+  const double preparation = seconds_for_all(calibration->token) * feature_tokens;
   const double step = seconds_for_all(calibration->model_step);
   double pace = 0;
   if (own.step > 0) {

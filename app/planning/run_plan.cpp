@@ -9,7 +9,6 @@
 #include <tuple>
 
 #include "app/common/quantities.hpp"
-#include "app/planning/head_plan.hpp"
 #include "app/planning/model_forecast.hpp"
 #include "app/planning/placement/local_layers.hpp"
 #include "app/planning/recent_timing.hpp"
@@ -45,10 +44,6 @@ PlannedFor command_of(const PlanInputs& options) {
   return is_alone ? PlannedFor::train : PlannedFor::simulate;
 }
 
-std::vector<std::size_t> planned(const PlanInputs& options) {
-  return options.site ? std::vector{options.site->hospital} : options.config.all_hospitals();
-}
-
 /// What follows from shapes, notes and ledgers, without a step taken.
 class Outlook {
  public:
@@ -57,33 +52,32 @@ class Outlook {
 
   Status look() {
     const auto& config = options_.config;
-    const auto models = find_dependencies(notes_, planned(options_));
+    const auto models = find_dependencies(notes_, options_.planned());
     HIPPOCRYPT_TRY(const auto text, model::open_model_text(config.model.path.string()));
     const model::ModelConfig& shape = out_.shape;
     federation::HintStorage hints;
     if (const auto* site = options_.site_file())
       hints = federation::HintStorage::of(site->hospital);
     HIPPOCRYPT_TRY(out_.server, federation::server_traffic(config, shape, hints));
-    for (const std::size_t i : planned(options_)) {
+    for (const std::size_t i : options_.planned()) {
       HIPPOCRYPT_TRY_VOID(look_at(i, federation::text_codec(text), shape));
     }
     if (config.encryption.uses_server()) HIPPOCRYPT_TRY_VOID(look_at_server(shape, hints));
     if (federation::Parts{config}.model_stage() && adapted_tokens_ > 0)
       out_.text_per_epoch = epoch_tokens_ / static_cast<double>(adapted_tokens_);
-    if (out_.features.tokens > 0) out_.tokens.prepared = out_.features.tokens;
+    if (federation::Parts{config}.stored_rows()) out_.feature_tokens = out_.tokens.prepared;
     if (config.head.rounds > 0 && config.encryption.uses_server())
-      out_.features.tokens = static_cast<double>(sent_feature_tokens(config, shape));
-    out_.memory =
-        federation::forecast_memory(config, shape, largest_unit_, out_.features.most_rows);
+      out_.feature_tokens = static_cast<double>(sent_feature_tokens(config, shape));
+    out_.memory = federation::forecast_memory(config, shape, largest_unit_, out_.tokens.most_rows);
     out_.disk =
         forecast_disk(config, shape,
                       {.tokens = static_cast<std::uint64_t>(stored_tokens_) / out_.hospitals.size(),
-                       .feature_rows = out_.features.most_rows,
+                       .feature_rows = out_.tokens.most_rows,
                        .trained_values = out_.values,
                        .hint_bytes = out_.server.kept_hint_bytes,
                        .adapted_tokens = adapted_tokens_ / out_.hospitals.size()});
     HIPPOCRYPT_TRY(out_.partitions, notes_.partitions());
-    HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
+    HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, options_.planned()));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     return state_planned_model(models ? inherited_history(models->all)
                                       : privacy::ModelHistory{{}, true});
@@ -114,7 +108,7 @@ class Outlook {
       return *known;
     }
     HIPPOCRYPT_TRY(auto timed,
-                   calibrate({options_.config, planned(options_).front(), *first_plan_,
+                   calibrate({options_.config, options_.planned().front(), *first_plan_,
                               out_.hospital_threads(), 8, options_.scratch, out_.batch_tokens}));
     timed.site_seconds += first_plan_seconds_;
     // An engine is another program, whose changes would go unnoticed.
@@ -189,15 +183,13 @@ class Outlook {
   void count_tokens(const federation::LocalPlan& plan) {
     const auto& config = options_.config;
     const federation::HospitalData& data = plan.data;
-    const std::size_t hospitals = planned(options_).size();
-    const double weight = 1 / static_cast<double>(hospitals);
+    const double weight = 1 / static_cast<double>(options_.planned().size());
     const auto epoch = static_cast<double>(data.training_tokens());
     const auto room = federation::step_room(config.training, config.encryption);
     out_.batch_tokens += weight * std::min(plan.params.sampling_rate * epoch,
                                            static_cast<double>(room.lot_capacity()));
     out_.units += weight * static_cast<double>(data.train.size());
-    out_.tokens.add(data, weight);
-    count_features(config, data, hospitals, out_.features);
+    out_.tokens.add(config, data, weight);
     epoch_tokens_ += epoch;
     stored_tokens_ += static_cast<double>(federation::stored_tokens(data.train) +
                                           federation::DataUnit{data.heldout}.token_count());
@@ -327,7 +319,7 @@ Result<RunPlan> plan_run(PlanInputs options) {
     out.calibration_missing = fmt::format(
         "it depends on the blind server and the network, where the traffic alone takes {} at 1 "
         "Gbit/s",
-        duration_text(static_cast<double>(out.server_bytes()) * 8 / 1e9));
+        duration_text(federation::seconds_on_link(out.server_bytes(), 1000)));
     return out;
   }
   if (!options.calibrate || (options.site && !config.encryption.engine.is_external())) {

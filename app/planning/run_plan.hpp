@@ -52,11 +52,6 @@ struct PhaseSeconds {
   double preparation = 0, row_steps = 0, model_steps = 0;
 };
 
-struct FeatureWork {
-  double tokens = 0;            ///< with any padding, as the mean over the hospitals
-  std::uint64_t most_rows = 0;  ///< of the hospital that has the most
-};
-
 struct RunPlan {
   explicit RunPlan(model::ModelConfig of_model) : shape{std::move(of_model)} {}
 
@@ -79,7 +74,7 @@ struct RunPlan {
   federation::NoteTokens tokens;  ///< This and the next two are means over the hospitals.
   double units = 0, batch_tokens = 0;
   federation::Speeds speeds;  ///< They are measured if there is a placement, and else assumed.
-  FeatureWork features;
+  double feature_tokens = 0;  ///< These pass the model for stored rows, with any padding.
   std::optional<federation::FederationConfig> other_kind;  ///< as in PlanInputs
   std::optional<federation::secagg::Params> secagg;        ///< where it is on
   std::optional<Calibration> calibration;
@@ -154,6 +149,10 @@ struct PlanInputs {
   const std::atomic<bool>* stop = nullptr;  ///< ends the wait for a server; may be null
   std::optional<federation::SiteFile> server_site = {};  ///< that server.site names
 
+  /// Returns the hospitals whose notes are looked at.
+  std::vector<std::size_t> planned() const {
+    return site ? std::vector{site->hospital} : config.all_hospitals();
+  }
   /// Returns the file that names the remote blind servers, or null.
   const federation::SiteFile* site_file() const {
     if (site) return &site->file;

@@ -9,7 +9,6 @@
 #include "actors/processes/members.hpp"
 #include "actors/processes/roster_consent.hpp"
 #include "app/inference/scoring/count_details.hpp"
-#include "app/planning/head_plan.hpp"
 #include "app/planning/placement/local_layers.hpp"
 #include "app/planning/placement/server_probe.hpp"
 #include "app/planning/remaining_run.hpp"
@@ -40,6 +39,7 @@
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_messages.hpp"
+#include "federation/plan/run_time.hpp"
 #include "federation/server/product_server.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
@@ -97,7 +97,7 @@ std::vector<Check> check_reading(const notes::NoteFileReport& report, const std:
 
 /// The notes of the hospital `index`, tokenised and cut, and the privacy constants that follow.
 std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index, bool is_begun,
-                               FeatureWork& features) {
+                               federation::NoteTokens& tokens) {
   constexpr const char* name = "notes";
   const federation::HospitalConfig& hospital = notes.config().hospitals[index];
   const auto own = notes.of(index);
@@ -117,7 +117,7 @@ std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index, b
       own ? check_reading((*own)->file.report, hospital.notes_name()) : std::vector<Check>{};
   const auto data = read_data(notes, index);
   if (!data) return {failed(name, data.error().detail)};
-  count_features(notes.config(), *data, 1, features);
+  tokens.add(notes.config(), *data);
   std::vector<Check> checks{passed(name, federation::describe(data->report, data->train.size()))};
   for (const Notice& one : data->report.warnings) checks.push_back(warning(name, one.text));
   checks.append_range(of_reading);
@@ -367,10 +367,10 @@ std::vector<Check> check_hospital_data(const federation::SiteFile& site,
   federation::FederationConfig as_begun = config;
   keep_reading_of_site(site.hospital.folder, as_begun);
   federation::RunNotes notes{std::move(as_begun)};
-  FeatureWork features;
+  federation::NoteTokens tokens;
   const bool is_begun = federation::unfinished_run(site.hospital.folder, site.name).has_value();
-  auto checks = check_notes(notes, index, is_begun, features);
-  if (feature_rows != nullptr) *feature_rows = features.most_rows;
+  auto checks = check_notes(notes, index, is_begun, tokens);
+  if (feature_rows != nullptr) *feature_rows = tokens.most_rows;
   checks.push_back(check_account(config, index));
   const auto spending =
       all_passed(checks)

@@ -1,7 +1,5 @@
 #include "federation/plan/link_traffic.hpp"
 
-#include <algorithm>
-
 #include "base/net/link/block.hpp"
 #include "base/net/link/link.hpp"
 
@@ -14,7 +12,6 @@ constexpr std::uint64_t websocket_header = 10, websocket_mask = 4;
 constexpr std::uint64_t short_header = 2;
 /// RFC 8446: a record's header, the type and the tag behind its at most 2^14 bytes.
 constexpr std::uint64_t record_bytes = 5 + 1 + 16, record_room = 1U << 14U;
-constexpr double bits_of_a_byte = 8, mega = 1e6;
 
 /// One way; `mask` of who sends, `other_mask` of who acknowledges.
 struct Way {
@@ -42,16 +39,6 @@ Traffic on_link(Traffic frames, FrameCount count) {
 Traffic products_on_link(const ServerTraffic& server, std::uint64_t steps) {
   const std::uint64_t frames = server.step_frames * steps;
   return on_link(server.step * steps, {frames, frames});
-}
-
-LinkRate link_rate(Traffic traffic, double seconds) {
-  const double scale = bits_of_a_byte / mega / seconds;
-  return {static_cast<double>(traffic.up) * scale, static_cast<double>(traffic.down) * scale};
-}
-
-double seconds_on_link(Traffic traffic, LinkRate rate) {
-  const LinkRate megabits = link_rate(traffic, 1);
-  return std::max(megabits.up / rate.up, megabits.down / rate.down);
 }
 
 }  // namespace hippocrypt::federation

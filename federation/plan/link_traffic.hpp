@@ -20,15 +20,11 @@ Traffic on_link(Traffic frames, FrameCount count);
 /// What the products of `steps` training steps become.
 Traffic products_on_link(const ServerTraffic& server, std::uint64_t steps);
 
-/// Megabits a second that carry `traffic` in `seconds`, each way.
-struct LinkRate {
-  double up = 0, down = 0;
-};
-/// A plan gives a round's time on such a link.
-inline constexpr LinkRate usual_link_rate{100, 100};
+/// A plan gives a round's time on a link of so many Mbit/s each way.
+inline constexpr double usual_link_megabits = 100;
 
-LinkRate link_rate(Traffic traffic, double seconds);
-/// Seconds that `traffic` takes at so many megabits a second each way: of the slower way.
-double seconds_on_link(Traffic traffic, LinkRate rate);
+inline double seconds_on_link(std::uint64_t bytes, double megabits) {
+  return static_cast<double>(bytes) * 8 / 1e6 / megabits;
+}
 
 }  // namespace hippocrypt::federation

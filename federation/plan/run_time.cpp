@@ -6,6 +6,7 @@
 
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/data/window_draw.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/parts/parts.hpp"
 #include "federation/protocol/core/tile_size.hpp"
@@ -42,7 +43,7 @@ double pipelined_seconds(const TileStages& tile, std::size_t tiles, std::size_t 
 
 }  // namespace
 
-void NoteTokens::add(const HospitalData& data, double weight) {
+void NoteTokens::add(const FederationConfig& config, const HospitalData& data, double weight) {
   for (const DataUnit& unit : data.train) {
     const DataUnit drawn = draw_windows(unit, 0, 0);
     for (const TokenSequence& sequence : drawn.sequences) {
@@ -54,7 +55,21 @@ void NoteTokens::add(const HospitalData& data, double weight) {
     }
   }
   heldout += weight * static_cast<double>(DataUnit{data.heldout}.token_count());
-  prepared = states = epoch + heldout;
+  states = epoch + heldout;
+  const Stage first = Parts{config}.stages().front();
+  if (!first.rows) prepared = states;
+  if (!first.rows || first.steps == 0 || !first.rows->needs_model) return;
+  double rows = 0;
+  const auto store = [&](const std::vector<TokenSequence>& windows, double share) {
+    for (const TokenSequence& window : windows) {
+      prepared += weight * share * static_cast<double>(window.size());
+      rows += share * static_cast<double>(window.rows.size());
+    }
+  };
+  const double needed = needed_feature_share(config);
+  for (const DataUnit& unit : data.train) store(unit.sequences, needed);
+  store(data.heldout, 1);
+  most_rows = std::max(most_rows, static_cast<std::uint64_t>(rows));
 }
 
 TimeModel::TimeModel(const FederationConfig& config, const model::ModelConfig& shape,

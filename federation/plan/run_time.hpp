@@ -35,11 +35,12 @@ struct NoteTokens {
   double epoch = 0, answers = 0;  ///< of one epoch: all, and those of its answers
   double sequences = 0;           ///< that they form
   double heldout = 0;
-  double prepared = 0;  ///< These pass the model once, for stored rows or inputs.
-  double states = 0;    ///< The hidden states of these are kept.
+  double prepared = 0;          ///< These pass the model once, for stored rows or inputs.
+  double states = 0;            ///< The hidden states of these are kept.
+  std::uint64_t most_rows = 0;  ///< No hospital that was added stores more.
 
   /// Adds the share `weight` of a hospital's notes.
-  void add(const HospitalData& data, double weight = 1);
+  void add(const FederationConfig& config, const HospitalData& data, double weight = 1);
 };
 
 /// Holds seconds.

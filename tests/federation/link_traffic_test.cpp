@@ -27,13 +27,8 @@ TEST(LinkTrafficTest, LongFramesCostLittle) {
   EXPECT_LT(static_cast<double>(many.up), 1.003 * 64 * (64 << 10));
 }
 
-TEST(LinkTrafficTest, RatesAndTimesAreEachOthersReverse) {
-  const LinkRate rate = link_rate({1'250'000, 2'500'000}, 2);
-  EXPECT_DOUBLE_EQ(rate.up, 5);
-  EXPECT_DOUBLE_EQ(rate.down, 10);
-  EXPECT_DOUBLE_EQ(seconds_on_link({1'250'000, 2'500'000}, rate), 2);
-  EXPECT_DOUBLE_EQ(seconds_on_link({1'250'000, 2'500'000}, {5, 20}), 2);
-  EXPECT_DOUBLE_EQ(seconds_on_link({1'250'000, 2'500'000}, {5, 5}), 4);
+TEST(LinkTrafficTest, BandwidthCountsMillionsOfBits) {
+  EXPECT_DOUBLE_EQ(seconds_on_link(1'250'000, 5), 2);
 }
 
 }  // namespace

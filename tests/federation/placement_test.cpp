@@ -104,6 +104,28 @@ TEST_F(PlacementTest, WithoutWorkOrOverlapAStepTakesWhatItsBytesTake) {
   EXPECT_NEAR(time_placement(config, shape, given, 32).step_seconds, seconds, 0.01 * seconds);
 }
 
+TEST_F(PlacementTest, ALocalStepTakesTheNotesTokensAndAServersStepItsCapacity) {
+  const auto step = [this](double epoch) {
+    return TimeModel{config, shape, given.speeds}.of_run({.epoch = epoch, .answers = epoch}).step;
+  };
+  EXPECT_GT(step(1000), 0);
+  EXPECT_DOUBLE_EQ(step(2000), step(1000));
+  config.encryption.oracle = OracleKind::plain_int8;
+  EXPECT_DOUBLE_EQ(step(2000), 2 * step(1000));
+}
+
+TEST_F(PlacementTest, AnActivatedAdapterPassesItsInputsOnceAndItsAnswersInEveryStep) {
+  config.encryption.oracle = OracleKind::plain_int8;
+  given.speeds.head = 0;
+  const NoteTokens notes{.epoch = 8000, .answers = 1000, .prepared = 8000};
+  const RunTime plain = TimeModel{config, shape, given.speeds}.of_run(notes);
+  config.adapter.invocation_tokens = {"1"};
+  const TimeModel model{config, shape, given.speeds};
+  EXPECT_EQ(plain.preparation, 0);
+  EXPECT_DOUBLE_EQ(model.of_run(notes).preparation, model.forward(0, 32, 8000));
+  EXPECT_DOUBLE_EQ(model.of_run(notes).step, plain.step / 8);
+}
+
 }  // namespace
 
 }  // namespace hippocrypt::federation
