@@ -2,7 +2,6 @@
 // What a hospital's held-out loss is measured on. It is private, and has no encoding.
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -19,13 +18,5 @@ struct HeldoutSize {
   std::size_t left_out = 0;  ///< further sequences, which an evaluation has no room for
 };
 using HeldoutSizes = std::map<std::string, HeldoutSize>;  ///< by hospital
-
-/// Holds a hospital's held-out loss of the adapter that `round` rounds have trained.
-struct MeasuredAdapter {
-  std::string hospital;
-  std::uint32_t round = 0;
-  double loss = 0;
-  std::vector<float> values;
-};
 
 }  // namespace hippocrypt::actors

@@ -1,11 +1,10 @@
 #include "actors/hospital_worker.hpp"
 
 #include <caf/all.hpp>
-#include <chrono>
 
+#include "actors/hospital_events.hpp"
 #include "actors/observer.hpp"
 #include "base/file.hpp"
-#include "base/phase_timer.hpp"
 #include "federation/aggregator/run_store.hpp"
 #include "federation/client/backend/caught_server.hpp"
 #include "federation/client/backend/own_check_key.hpp"
@@ -19,15 +18,6 @@ using WorkerSelf = HospitalWorkerActor::stateful_pointer<HospitalWorkerState>;
 const std::string& name_of(WorkerSelf self) {
   const auto& options = self->state.spec.options;
   return options.config->hospitals[options.index].name;
-}
-
-/// What the hospital begins with, in one line for its own eyes.
-std::string describe(const federation::Hospital& hospital) {
-  const federation::LocalSite& site = hospital.site();
-  std::string text = federation::describe(site.data_report(), site.train_units());
-  const std::uint32_t answered = hospital.rounds().state().round;
-  if (answered > 0) text += "; continues after round " + std::to_string(answered);
-  return text;
 }
 
 void note(WorkerSelf self, const Notice& notice) {
@@ -46,14 +36,6 @@ Status watch_journal(const federation::HospitalOptions& options,
   const Hash256 name =
       Sha256{}.add_field(options.run).add(options.roster).add_u64(options.index).finish();
   return journal.watch_for_rollback(options.ledger.parent_path() / "progress" / to_hex(name));
-}
-
-void tell_heldout(WorkerSelf self) {
-  const federation::Hospital& hospital = *self->state.hospital;
-  const auto& heldout = hospital.site().heldout();
-  tell(self->state.spec.observer,
-       HeldoutSize{name_of(self), heldout.size(), federation::predicted_tokens(heldout),
-                   hospital.patient_losses(), hospital.site().data_report().heldout_notes_unused});
 }
 
 Status set_up(WorkerSelf self, HospitalReady& ready) {
@@ -78,29 +60,14 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
   HIPPOCRYPT_TRY(ready.journal, federation::HospitalJournal::open(options.folder, identity));
   HIPPOCRYPT_TRY_VOID(watch_journal(options, *ready.journal));
   if (state.spec.signals->stop) return Error{Errc::cancelled, "the run is over already"};
-  note(self, Notice::info("notes_read", describe(*state.hospital)));
-  const std::string& account = state.hospital->site().account_note();
-  if (!account.empty()) note(self, Notice::info("account", account));
-  for (const Notice& warning : state.hospital->site().data_report().warnings) note(self, warning);
+  for (const Notice& notice : opening_notices(*state.hospital)) note(self, notice);
   const std::string unchecked = federation::unchecked_server_warning(*options.config);
   if (!unchecked.empty()) note(self, Notice::warning("unchecked_server", unchecked));
   HIPPOCRYPT_TRY_VOID(state.hospital->measure_start(watcher));
   note_warnings(self);
-  tell_heldout(self);
+  tell(state.spec.observer, heldout_size(*state.hospital));
   ready.join = state.hospital->join();
   return {};
-}
-
-const char* status_text(federation::UpdateStatus status) {
-  switch (status) {
-    case federation::UpdateStatus::contributed:
-      return "contributed";
-    case federation::UpdateStatus::sat_out:
-      return to_string(federation::AbsenceCause::sat_out);
-    case federation::UpdateStatus::failed:
-      return to_string(federation::AbsenceCause::failed);
-  }
-  return "unknown";
 }
 
 /// Where the configuration asks for it; otherwise, or where it cannot be had, unknown.
@@ -113,7 +80,7 @@ double heldout_loss(WorkerSelf self, const federation::RoundStart& start) {
   const auto loss = state.hospital->measure(start);
   if (loss && config.keeps_best()) {
     tell(state.spec.observer,
-         MeasuredAdapter{name_of(self), start.round - 1, *loss,
+         federation::MeasuredAdapter{name_of(self), start.round - 1, *loss,
                          adapter_part(config.aggregation.strategy, start.values)});
   }
   if (loss) return *loss;
@@ -161,23 +128,17 @@ void train(WorkerSelf self, const federation::RoundStart& start) {
   };
   const double before_it = heldout_loss(self, start);
   if (withdraws(self)) return;
-  const auto began = std::chrono::steady_clock::now();
-  const auto before = self->state.hospital->traffic();
+  const RoundBeginning began{self->state.hospital->traffic(), before_it};
   auto update = self->state.hospital->train(start, spec.signals->stop, on_step);
   if (const auto wraps = wrap_warning(self->state.hospital->oracle())) note(self, *wraps);
   note_warnings(self);
-  events::Hospital part = self->state.hospital->round_event(update.round, before);
-  part.status = status_text(update.status);
-  part.detail = update.reason;
-  part.heldout_loss = before_it;
-  part.seconds = seconds_since(began);
-  tell(spec.observer, Event{std::move(part)});
+  tell(spec.observer, Event{part_in_round(*self->state.hospital, began, update)});
   if (!withdraws(self)) self->send(spec.client, trained_atom::value, std::move(update));
 }
 
 void finish(WorkerSelf self, federation::Report report) {
   note_warnings(self);
-  tell_heldout(self);
+  tell(self->state.spec.observer, heldout_size(*self->state.hospital));
   tell(self->state.spec.observer, std::move(report));
   if (!withdraws(self)) self->send(self->state.spec.client, finish_atom::value);
 }

@@ -8,22 +8,12 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 
-#include "actors/heldout_size.hpp"
 #include "actors/messages.hpp"
-#include "federation/common/messages.hpp"
-#include "federation/common/round_messages.hpp"
-#include "federation/common/site_messages.hpp"
-#include "federation/report/metrics_event.hpp"
+#include "actors/run_observer.hpp"
 
 namespace hippocrypt::actors {
 
-/// An Error is why a hospital cannot take part (any longer), or why the run has stopped.
-using Heard = std::variant<federation::Report, federation::metrics::Event, federation::RoundSummary,
-                           federation::FinalAdapter, federation::RunEnded, federation::Welcome,
-                           federation::BudgetStatement, federation::FinalEvaluation,
-                           federation::RunOrigin, HeldoutSize, MeasuredAdapter, Error>;
 using HeardPointer = std::shared_ptr<const Heard>;
 
 inline void tell(const caf::actor& observer, Heard heard) {

@@ -42,14 +42,19 @@ void MeanLoss::add(double loss) {
   ++count;
 }
 
-federation::EvaluationResult with_origin(federation::EvaluationResult result,
-                                         const std::filesystem::path& run_folder) {
+Status keep_scores(const std::filesystem::path& run_folder,
+                   std::optional<federation::EvaluationResult> scores) {
+  const auto file = run_folder / "adapter" / federation::evaluation_file;
+  if (!scores) return is_there(file) ? remove_file(file) : Status{};
+  // The settings do not say whether the run has begun from another run's adapter.
   if (const auto origin = federation::read_kept_origin(run_folder); origin && !origin->empty())
-    result.starts_untrained = false;
-  return result;
+    scores->starts_untrained = false;
+  return write_file_atomically(file, encode_evaluation(*scores));
 }
 
-void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
+void RunObserver::hear(const Heard& heard) {
+  std::visit([this](const auto& message) { take(message); }, heard);
+}
 
 Status RunObserver::keep_evaluation(const federation::FederationConfig& config) {
   // An earlier process may have held some rounds.
@@ -59,8 +64,7 @@ Status RunObserver::keep_evaluation(const federation::FederationConfig& config) 
   HIPPOCRYPT_TRY(const auto result,
                  with_history(federation::EvaluationResult::of(config), evaluation_));
   record_.rounds = result.history.rounds_trained;
-  return write_file_atomically(run_folder_ / "adapter" / federation::evaluation_file,
-                               encode_evaluation(with_origin(result, run_folder_)));
+  return keep_scores(run_folder_, result);
 }
 
 void RunObserver::take(const federation::RunOrigin& origin) {
@@ -78,26 +82,29 @@ Status RunObserver::keep_adapter(const federation::FederationConfig& config,
   const auto folder = run_folder_ / "adapter";
   HIPPOCRYPT_TRY(auto statement, federation::read_origin(run_folder_));
   add_planned_count(config, statement);
-  statement.add(std::move(run));
+  if (config.privacy.is_public) {
+    statement.public_runs.push_back(record_.run);
+  } else {
+    statement.add(std::move(run));
+  }
   HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, statement, folder));
   record_.adapter = folder.string();
   return {};
 }
 
-events::RunEnd run_end(const federation::RunRecord& record, const Status& outcome) {
-  events::RunEnd end;
-  end.status = to_string(record.status);
-  if (!outcome) end.cause = outcome.error().detail;
-  end.adapter = record.adapter;
-  end.rounds = record.rounds;
-  end.seconds = record.seconds;
-  return end;
-}
-
-Status RunObserver::end(const Status& outcome) {
-  events::RunEnd end = run_end(record_, outcome);
+Status RunObserver::end(const Status& outcome, bool is_pause) {
+  using federation::RunStatus;
+  if (outcome) {
+    record_.status = RunStatus::finished;
+  } else if (record_.status != RunStatus::finished) {
+    const bool is_stopped = is_pause || outcome.error().code == Errc::cancelled;
+    record_.status = is_stopped ? RunStatus::interrupted : RunStatus::failed;
+  }
+  events::RunEnd end{to_string(record_.status), outcome ? "" : outcome.error().detail, {},
+                     record_.adapter, record_.rounds, record_.seconds};
   for (const auto& hospital : record_.hospitals) {
-    if (!hospital.failure.empty()) end.failing[hospital.name] = hospital.failure;
+    if (!hospital.failure.empty() && hospital.failure != end.cause)
+      end.failing[hospital.name] = hospital.failure;
   }
   tell(end);
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(run_folder_, record_));

@@ -1,16 +1,18 @@
 #pragma once
-// What the observer of a run makes of what it hears: of a simulation, of an aggregator, or of one
-// hospital.
+// What the observer of a run makes of what it hears: its events, its record and its result. Every
+// driver has one: `train`, a simulation, an aggregator, and a hospital that has joined.
 
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <optional>
 #include <set>
+#include <variant>
 #include <vector>
 
 #include "actors/heldout_size.hpp"
 #include "federation/adapter/adapter_statement.hpp"
+#include "federation/client/state/best_model.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
 #include "federation/common/run_record.hpp"
@@ -23,6 +25,12 @@ namespace hippocrypt::actors {
 
 using OnEvent = std::function<void(const Event&)>;
 
+/// An Error is why a hospital cannot take part (any longer), or why the run has stopped.
+using Heard = std::variant<federation::Report, Event, federation::RoundSummary,
+                           federation::FinalAdapter, federation::RunEnded, federation::Welcome,
+                           federation::BudgetStatement, federation::FinalEvaluation,
+                           federation::RunOrigin, HeldoutSize, federation::MeasuredAdapter, Error>;
+
 /// Averages the losses that are finite.
 struct MeanLoss {
   double sum = 0;
@@ -32,25 +40,17 @@ struct MeanLoss {
   double mean() const { return count > 0 ? sum / static_cast<double>(count) : events::unknown; }
 };
 
-/// Returns the last event of a run, without its failing hospitals.
-events::RunEnd run_end(const federation::RunRecord& record, const Status& outcome);
-
-/// Adds what the settings do not say: whether the run has begun from another run's adapter.
-federation::EvaluationResult with_origin(federation::EvaluationResult result,
-                                         const std::filesystem::path& run_folder);
+/// Writes the private scores that have chosen a run's adapter beside it. Without any, it removes
+/// those of an earlier result, which a run that was out of budget may have left. Errors: io.
+Status keep_scores(const std::filesystem::path& run_folder,
+                   std::optional<federation::EvaluationResult> scores);
 
 class RunObserver {
  public:
   RunObserver(const std::filesystem::path& run_folder, federation::RunRecord& record,
               OnEvent on_event);
 
-  /// The run begins, or goes on.
-  void begin(const federation::metrics::RunStart& start);
-  /// Takes whatever a Heard holds.
-  template <class... Messages>
-  void hear(const std::variant<Messages...>& heard) {
-    std::visit([this](const auto& message) { take(message); }, heard);
-  }
+  void hear(const Heard& heard);
   /// Completes an event with the mean losses of its round, writes it and passes it on.
   void take(Event event);
   /// Errors: io (some event could not be written).
@@ -58,13 +58,13 @@ class RunObserver {
   /// Puts into the record how many rounds the finished run has trained, and keeps its evaluation
   /// beside the adapter. Errors: io, those of federation::with_history.
   Status keep_evaluation(const federation::FederationConfig& config);
-  /// Writes the final adapter, which must be there, into the run's folder with its statement, and
-  /// names it in the record. Errors: those of federation::read_origin and write_adapter.
+  /// Writes the final adapter, which it must have heard, into the run's folder with its statement,
+  /// and names it in the record. Errors: those of federation::read_origin and write_adapter.
   Status keep_adapter(const federation::FederationConfig& config, model::LoraAdapter start,
                       federation::StatedRun run);
-  /// The run has ended as the record says: tells so, and saves the record. Errors: those of
-  /// save_run_record, else that of `outcome`.
-  Status end(const Status& outcome);
+  /// Tells how the run has ended, and saves the record. An error fails an unfinished run, unless it
+  /// is a request to stop or `is_pause`. Errors: those of save_run_record, else that of `outcome`.
+  Status end(const Status& outcome, bool is_pause = false);
   /// The aggregator's actor ended, whatever it said before.
   void lose_aggregator(const std::string& reason);
   /// Every hospital has reported, and the last adapter is there or the aggregator has said why
@@ -72,8 +72,6 @@ class RunObserver {
   bool done() const;
 
   const std::optional<std::vector<float>>& final_adapter() const { return final_; }
-  /// Lets other values be the run's result.
-  void replace_final_adapter(std::vector<float> values) { final_ = std::move(values); }
   const HeldoutSizes& heldout_sizes() const { return heldout_sizes_; }
   /// Why the aggregator stopped early, or empty.
   const std::string& aggregator_failure() const { return aggregator_failure_; }
@@ -86,7 +84,7 @@ class RunObserver {
     double loss = 0;
   };
   void take(const federation::Report& report);
-  /// Where the aggregator's actor is in another process, this is all that is heard of a round.
+  /// Where no aggregator's actor is in this process, this is all that is heard of a round.
   void take(const federation::RoundSummary& summary);
   void take(const federation::FinalAdapter& final) { final_ = final.values; }
   void take(const federation::FinalEvaluation& final) { evaluation_ = final.document; }
@@ -97,7 +95,7 @@ class RunObserver {
   void take(const federation::RunEnded&) {}
   void take(const federation::Welcome&) {}
   void take(const federation::BudgetStatement&) {}
-  void take(const MeasuredAdapter&) {}
+  void take(const federation::MeasuredAdapter&) {}
   void tell(const federation::metrics::Event& event);
   /// The mean over the round's hospitals; their steps are forgotten.
   double take_mean_loss();

@@ -153,8 +153,7 @@ Result<std::unique_ptr<SimulatedFederation>> SimulatedFederation::create(
   std::unique_ptr<SimulatedFederation> all{new SimulatedFederation};
   const bool needs_all = spec->coordinator.rules.quorum == config.hospitals.size();
   spec->lost_links_return = needs_all;
-  if (parts.has_enough)
-    spec->coordinator.has_enough = [flag = parts.has_enough] { return flag->load(); };
+  spec->coordinator.has_enough = [flag = parts.has_enough] { return flag->load(); };
   all->aggregator_ = system.spawn(fedavg_aggregator, std::move(spec));
   if (parts.start.shared.service != nullptr) {
     all->server_ = system.spawn<caf::detached>(blind_server, parts.start.shared.service);

@@ -29,8 +29,8 @@ struct FederationParts {
   std::shared_ptr<federation::RunJournal> journal;  ///< to go on from, if anything is in it
   caf::actor observer;
   std::shared_ptr<const std::atomic<std::uint32_t>> rounds_over;  ///< as far as it has heard
-  /// If it is set, the round under way is the last one. It may be null.
-  std::shared_ptr<const std::atomic<bool>> has_enough = {};
+  /// If it is set, the round under way is the last one.
+  std::shared_ptr<const std::atomic<bool>> has_enough;
 };
 
 class HospitalSpawner;

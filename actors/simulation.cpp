@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "actors/actor_threads.hpp"
-#include "actors/model_choice.hpp"
 #include "actors/observer.hpp"
 #include "actors/run_observer.hpp"
 #include "actors/simulated_federation.hpp"
@@ -23,6 +22,7 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/training/simulation_workers.hpp"
+#include "federation/common/round_vector.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
 #include "model/lora/lora_adapter.hpp"
@@ -54,35 +54,13 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
   return start;
 }
 
-/// Listens until the run is over; false when the user stopped it. Errors: invalid_config (a
-/// hospital that no round could have, found before the first).
-Result<bool> listen(caf::scoped_actor& self, RunObserver& observer,
-                    std::optional<ModelChoice>& choice, const federation::RunRecord& record,
-                    std::atomic<std::uint32_t>& rounds_over, const std::atomic<bool>& stop) {
-  std::optional<Error> refusal;
-  const auto hear = [&](const Heard& heard) {
-    observer.hear(heard);
-    if (const auto* measured = std::get_if<MeasuredAdapter>(&heard);
-        measured != nullptr && choice) {
-      if (const Status kept = choice->take(*measured, observer.heldout_sizes()); !kept)
-        observer.take(
-            federation::metrics::event_of(Notice::warning("not_saved", kept.error().detail)));
-    }
-    const auto* error = std::get_if<Error>(&heard);
-    const bool counts = error != nullptr && error->code == Errc::invalid_config;
-    if (counts && record.rounds == 0) refusal = *error;
-  };
-  while (!observer.done()) {
-    if (stop) return false;
-    if (refusal) return *refusal;
-    self->receive([&hear](deliver_atom, const HeardPointer& heard) { hear(*heard); },
-                  [&](const caf::down_msg& down) {
-                    observer.lose_aggregator(self->system().render(down.reason));
-                  },
-                  caf::after(std::chrono::milliseconds{100}) >> [] {});
-    rounds_over = record.rounds;
-  }
-  return true;
+/// Lets the best model take what a hospital has measured. Hospitals without held-out notes never do.
+void take_measure(const federation::MeasuredAdapter& measured, federation::BestModel& best,
+                  RunObserver& observer) {
+  const auto measures = [](const auto& entry) { return entry.second.sequences > 0; };
+  const auto hospitals = std::ranges::count_if(observer.heldout_sizes(), measures);
+  if (const Status kept = best.take(measured, static_cast<std::size_t>(hospitals)); !kept)
+    observer.take(federation::metrics::event_of(Notice::warning("not_saved", kept.error().detail)));
 }
 
 /// Errors: budget_exhausted when nobody took a step and somebody had no budget for it.
@@ -114,34 +92,19 @@ std::string way_on(const SimulationResult& result, bool can_resume = true) {
                      shell_word(result.run_folder.string()));
 }
 
-/// Returns nothing unless the held-out losses choose the result. Errors: those of BestModel::open.
-Result<std::optional<ModelChoice>> open_choice(const FederationConfig& config,
-                                               const SharedStart& start,
-                                               const std::filesystem::path& run_folder) {
-  if (!config.keeps_best()) return std::optional<ModelChoice>{};
-  const std::size_t size =
-      model::trainable_count(start.shared.model->config, start.adapter.config(),
-                             federation::trainable_of(config.adapter.mode));
-  HIPPOCRYPT_TRY(auto best, federation::BestModel::open(config, run_folder, size));
-  return std::optional<ModelChoice>{std::move(best)};
-}
-
-/// The last adapter's loss stays on record as an event if another one becomes the result.
-void choose_result(const ModelChoice& choice, std::uint32_t rounds_held, RunObserver& observer,
-                   federation::RunRecord& record) {
-  if (*choice.has_enough()) record.rounds = rounds_held;
-  std::vector<float> values = *observer.final_adapter();
-  const double last_loss = choice.choose(values, record);
-  if (record.kept_round == 0) return;
-  observer.replace_final_adapter(std::move(values));
+/// The last adapter's loss stays on record as an event if the best one becomes the result.
+void choose_result(const FederationConfig& config, const federation::BestModel& best,
+                   RunObserver& observer, federation::RunRecord& record) {
+  const double last_loss = best.last_loss(record);
+  if (!best.choose(last_loss, record)) return;
+  observer.hear(federation::FinalAdapter{round_vector(config.aggregation.strategy, best.values())});
   observer.take(
       events::Evaluation{std::uint64_t{record.rounds} * record.steps_per_round, last_loss});
 }
 
 Status conclude(const SimulationOptions& options, const SharedStart& start, RunObserver& observer,
-                const std::optional<ModelChoice>& choice, SimulationResult& result) {
+                const std::optional<federation::BestModel>& best, SimulationResult& result) {
   auto& record = result.record;
-  record.status = federation::RunStatus::failed;  // until the end
   const bool anybody = std::any_of(record.hospitals.begin(), record.hospitals.end(),
                                    [](const auto& hospital) { return hospital.failure.empty(); });
   if (!anybody) {
@@ -153,13 +116,14 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
     return Error{Errc::unavailable, "the run stopped because " + observer.aggregator_failure() +
                                         ", " + way_on(result, !observer.are_budgets_spent())};
   }
-  const std::uint32_t rounds_held = record.rounds;
-  HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
-  if (choice) choose_result(*choice, rounds_held, observer, record);
+  if (best) {
+    choose_result(options.config, *best, observer, record);
+  } else {
+    HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
+  }
   HIPPOCRYPT_TRY_VOID(
       observer.keep_adapter(options.config, start.adapter,
                             federation::run_in_ledgers(options.config, record, result.run_folder)));
-  record.status = federation::RunStatus::finished;
   federation::delete_leftovers(result.run_folder);
   result.heldout = observer.heldout_sizes();
   return {};
@@ -178,21 +142,42 @@ std::vector<federation::Setting> settings_of(const SimulationOptions& options,
   return settings;
 }
 
-/// True when it came to its end. Errors: those of SimulatedFederation::create.
+/// Listens until the run is over; false when the user stopped it. Errors: those of
+/// SimulatedFederation::create; invalid_config (a hospital that no round could have, found before
+/// the first).
 Result<bool> hold_run(const SimulationOptions& options, const SharedStart& start,
                       const OpenRun& run, RunObserver& observer,
-                      std::optional<ModelChoice>& choice) {
-  const SimulationResult& result = run.result;
+                      std::optional<federation::BestModel>& best) {
   ActorThreads threads;
   caf::scoped_actor self{threads.system};
-  const auto rounds_over = std::make_shared<std::atomic<std::uint32_t>>(result.record.rounds);
-  const auto has_enough = choice ? choice->has_enough() : nullptr;
+  const auto rounds_over = std::make_shared<std::atomic<std::uint32_t>>(observer.rounds());
+  const auto has_enough = std::make_shared<std::atomic<bool>>(false);
   HIPPOCRYPT_TRY(const auto actors,
                  SimulatedFederation::create(
-                     threads.system, {options, result.run_folder, start, run.journal,
+                     threads.system, {options, run.result.run_folder, start, run.journal,
                                       caf::actor_cast<caf::actor>(self), rounds_over, has_enough}));
   self->monitor(actors->aggregator());
-  return listen(self, observer, choice, result.record, *rounds_over, *options.stop);
+  std::optional<Error> refusal;
+  auto hear = [&](deliver_atom, const HeardPointer& heard) {
+    observer.hear(*heard);
+    const auto* measured = std::get_if<federation::MeasuredAdapter>(heard.get());
+    if (measured != nullptr && best) take_measure(*measured, *best, observer);
+    const auto* error = std::get_if<Error>(heard.get());
+    if (error != nullptr && error->code == Errc::invalid_config && observer.rounds() == 0)
+      refusal = *error;
+  };
+  while (!observer.done()) {
+    if (*options.stop) return false;
+    if (refusal) return *refusal;
+    self->receive(hear,
+                  [&](const caf::down_msg& down) {
+                    observer.lose_aggregator(self->system().render(down.reason));
+                  },
+                  caf::after(std::chrono::milliseconds{100}) >> [] {});
+    *rounds_over = observer.rounds();
+    *has_enough = best && best->has_enough();
+  }
+  return true;
 }
 
 }  // namespace
@@ -211,22 +196,18 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
                  federation::forward_record(own.config, start.shared.model->config->hidden));
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(result.run_folder, record));
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(result.run_folder));
-  HIPPOCRYPT_TRY(auto choice, open_choice(own.config, start, result.run_folder));
+  const std::size_t size =
+      model::trainable_count(start.shared.model->config, start.adapter.config(),
+                             federation::trainable_of(own.config.adapter.mode));
+  HIPPOCRYPT_TRY(auto best, federation::BestModel::open(own.config, result.run_folder, size));
   RunObserver observer{result.run_folder, record, own.on_event};
-  observer.begin(federation::metrics::run_start(own.config, record.rounds + 1, own.is_capped));
-  const auto completed = hold_run(own, start, run, observer, choice);
+  observer.take(federation::metrics::run_start(own.config, record, own.is_capped));
+  const auto completed = hold_run(own, start, run, observer, best);
   if (!observer.final_adapter()) catch_up_with_journal(run);
   record.seconds += seconds_since(began);
-  Status outcome;
-  if (!completed) {
-    record.status = federation::RunStatus::failed;
-    outcome = completed.error();
-  } else if (*completed) {
-    outcome = conclude(own, start, observer, choice, result);
-  } else {
-    record.status = federation::RunStatus::interrupted;
-    outcome = Error{Errc::cancelled, "stopped by the user " + way_on(result)};
-  }
+  Status outcome = Error{Errc::cancelled, "stopped by the user " + way_on(result)};
+  if (!completed) outcome = completed.error();
+  if (completed && *completed) outcome = conclude(own, start, observer, best, result);
   HIPPOCRYPT_TRY_VOID(observer.end(outcome));
   return std::move(result);
 }

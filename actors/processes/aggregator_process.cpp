@@ -309,23 +309,18 @@ Status conclude(const AggregatorProcessOptions& options, const Start& start, End
                 RunObserver& observer, RunResult& result) {
   auto& record = result.record;
   if (ending == Ending::stopped) {
-    record.status = federation::RunStatus::interrupted;
     return Error{Errc::cancelled,
                  fmt::format("stopped by the user after {} of {} rounds; they are kept in {}",
                              record.rounds, record.rounds_planned, result.run_folder.string())};
   }
-  record.status = federation::RunStatus::failed;  // until the end
   if (ending != Ending::finished) {
     return Error{
         ending == Ending::spent ? Errc::budget_exhausted : Errc::unavailable,
         "the run stopped: " + observer.aggregator_failure() + advice_for_coordinator(record)};
   }
   HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
-  HIPPOCRYPT_TRY_VOID(
-      observer.keep_adapter(options.config, start.adapter,
-                            federation::reported_run(options.config, record, result.run_folder)));
-  record.status = federation::RunStatus::finished;
-  return {};
+  return observer.keep_adapter(options.config, start.adapter,
+                               federation::reported_run(options.config, record, result.run_folder));
 }
 
 }  // namespace
@@ -339,16 +334,13 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
   HIPPOCRYPT_TRY(OpenRun run, open_aggregator_run(own));
   RunResult& result = run.result;
   auto& record = result.record;
-  const bool only_serves = record.status == federation::RunStatus::finished;
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(result.run_folder));
   RunObserver observer{result.run_folder, record, own.on_event};
-  observer.begin(federation::metrics::run_start(own.config, record.rounds + 1));
+  observer.take(federation::metrics::run_start(own.config, record));
   const auto ending = hold_run(own, start, run, observer);
   if (!observer.final_adapter()) catch_up_with_journal(run);
   record.seconds += seconds_since(began);
-  if (!ending) record.status = federation::RunStatus::failed;
   const Status outcome = ending ? conclude(own, start, *ending, observer, result) : ending.error();
-  if (only_serves) record.status = federation::RunStatus::finished;  // however the serving ends
   HIPPOCRYPT_TRY_VOID(observer.end(outcome));
   return std::move(result);
 }

@@ -259,14 +259,6 @@ OnEvent listeners(const Own& own, const std::string& run, Participation& partici
   };
 }
 
-/// Of this hospital only: it knows nothing of the others.
-federation::metrics::RunStart run_start(const Own& own, const RunResult& result) {
-  auto start = federation::metrics::run_start(own.options.config, result.record.rounds + 1,
-                                              own.options.is_capped);
-  start.budgets = {{own.hospital.name, own.options.config.budget_of(own.hospital)}};
-  return start;
-}
-
 /// The rest of a run that this hospital may join. Errors: those of its parts.
 Status hold_run(const Own& own, const Welcome& welcome, Participation& participation,
                 RunObserver& observer, RunResult& result) {
@@ -309,13 +301,11 @@ Result<RunResult> take_part(const Own& own, Participation& participation) {
     if (options.on_run_folder) HIPPOCRYPT_TRY_VOID(options.on_run_folder(result.run_folder));
     RunObserver observer{result.run_folder, result.record,
                          listeners(own, welcome.run, participation)};
-    observer.begin(run_start(own, result));
+    observer.take(federation::metrics::run_start(options.config, result.record, options.is_capped));
     const auto outcome = hold_run(own, welcome, participation, observer, result);
     result.record.seconds += seconds_since(began);
     // Whatever went wrong, the same command may go on.
-    result.record.status =
-        outcome ? federation::RunStatus::finished : federation::RunStatus::interrupted;
-    HIPPOCRYPT_TRY_VOID(observer.end(outcome));
+    HIPPOCRYPT_TRY_VOID(observer.end(outcome, true));
   }
   if (own.options.report_budget) participation.report_budget(statement_of(own, result.record));
   participation.say_done();

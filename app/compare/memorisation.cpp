@@ -15,6 +15,7 @@
 #include "app/training/heldout_sample.hpp"
 #include "app/training/start_run.hpp"
 #include "model/files/hospital_part.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -29,7 +30,7 @@ Status check_testable(const FederationConfig& config) {
   if (config.privacy.ledger != federation::LedgerPlace::run || config.privacy.is_internal)
     return refused(
         "secrets are planted only in practice notes; audit a run of `hippocrypt rehearse`");
-  if (config.has_head() || (type_of(config.task).has_answers && !config.task.writes_answers()))
+  if (!federation::Parts{config}.readout().generates || (type_of(config.task).has_answers && !config.task.writes_answers()))
     return refused("secrets are planted only where a decoder learns to write answers or text");
   if (config.evaluation.only || model::is_hospital_part(config.model.path) ||
       std::ranges::any_of(config.hospitals, is_elsewhere))

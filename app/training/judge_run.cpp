@@ -20,6 +20,7 @@
 #include "model/files/hospital_part.hpp"
 #include "model/transformer/prompt_store.hpp"
 #include "task/scoring/loss_judgement.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -38,9 +39,13 @@ struct Finding {
   bool is_worse() const { return judgement.outcome == task::TrainingOutcome::worse; }
 };
 
+bool began_without_answers(const FinishedRun& run) {
+  return run.start.adapter.empty() && !federation::Parts{run.config}.readout().answers_untrained;
+}
+
 bool began_with_new_head(const FinishedRun& run) {
   // A list of terms answers without training, so there is something to beat.
-  return run.config.has_head() && run.start.adapter.empty() && run.config.task.terms->empty();
+  return began_without_answers(run) && run.config.task.terms->empty();
 }
 
 /// Says on how many notes or windows the loss was measured, and of how many these are a sample.
@@ -60,9 +65,7 @@ std::string heldout_count(const FinishedRun& run, std::uint64_t count, bool are_
 task::Judgement judge_loss(const FinishedRun& run, const Verdict& loss, const task::ScoreGain& gain,
                            const std::string& basis) {
   task::TrainingGains gains{.task_measure = count_layout(run.config.task).kind};
-  // Clipped gradients make a head or an output adapter overconfident, so its loss can rise while
-  // its answers improve.
-  const bool misleads = run.config.uses_features() && gain.is_worse();
+  const bool misleads = gain.is_worse() && !federation::Parts{run.config}.readout().loss_ranks_models;
   if (!misleads && !began_with_new_head(run) && !run.start.is_lost) gains.over_start = gain;
   const char* verb = gain.is_better() ? "fell" : "rose";
   return {outcome_of(gains), fmt::format("the {} {} from {:.4f} ({}) to {:.4f} on {}{}",
@@ -94,7 +97,7 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
   loss.before /= count;
   loss.after /= count;
   loss.compared_with =
-      run.config.has_head() && run.start.adapter.empty() ? "untrained head" : run.start.name(task);
+      began_without_answers(run) ? "untrained head" : run.start.name(task);
   const auto gain =
       task::ScoreGain::around(loss.before - loss.after, 2 * std::sqrt(variance) / count);
   std::string basis =
@@ -148,7 +151,7 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   channel.monitor().show("opening the model");
   HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
                  ModelSession::of_run(config, adapter, channel.stop(), run.resources.engine));
-  if (config.adapter.is_activated() && !prompts)
+  if (!prompts && federation::Parts{config}.last_stage().skips_inputs)
     prompts = std::make_shared<model::PromptStore>(session->config(), prompt_folder(run));
   session->use_prompt_store(prompts);
   if (sample.notes.empty()) {
@@ -328,7 +331,7 @@ Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& chan
 }  // namespace
 
 bool judges_by_losses(const federation::FederationConfig& config) {
-  return !config.has_head() && !config.evaluation.only &&
+  return federation::Parts{config}.readout().generates && !config.evaluation.only &&
          task_measure_name(config.task) != nullptr && !verdict_obstacle(config).empty();
 }
 

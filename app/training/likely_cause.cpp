@@ -12,6 +12,7 @@
 #include "app/records/runs/run_result.hpp"
 #include "base/file.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -109,15 +110,14 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
         "held-out notes are of another kind; {}",
         course, overfitting_remedy(curves, run, loss_before));
   }
-  const char* rate_key = config.trains_lora() ? "training.learning_rate" : "head.learning_rate";
-  const double rate =
-      config.trains_lora() ? config.training.learning_rate : config.head.learning_rate;
+  const federation::Stage stage = federation::Parts{config}.last_stage();
+  const double rate = stage.learning_rate;
   const double noise = run.record.noise_multiplier;
   const bool has_risen = curves.last > (1 + clear_loss_change) * curves.first;
   const bool is_finite = std::isfinite(loss_after) && !curves.has_rejected;
-  const bool is_derived = std::ranges::count(config.derived, "training.learning_rate",
+  const bool is_derived = std::ranges::count(config.derived, stage.rate_key,
                                              &federation::DerivedSetting::key) > 0;
-  const bool is_high = config.trains_lora() && !is_derived && rate > high_learning_rate &&
+  const bool is_high = stage.passes_model() && !is_derived && rate > high_learning_rate &&
                        config.training.optimizer == federation::OptimizerKind::adamw;
   const bool is_noisy = config.privacy.expected_lot <
                         least_batch_per_noise * config.noise_sharing().share_multiplier(noise);
@@ -127,7 +127,7 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
     if (has_risen) evidence = "the training loss rose " + course + ", so ";
     return fmt::format(
         "{}the likely cause is too high a learning rate; try {} = {:.2g} instead of {:g}", evidence,
-        rate_key, rate / 10, rate);
+        stage.rate_key, rate / 10, rate);
   }
   if (is_noisy) {
     return fmt::format(
@@ -142,7 +142,7 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
   return fmt::format(
       "the training loss shows no cause; try a lower {}, and set "
       "simulation.evaluate_every = 1 to see when the held-out loss rises",
-      rate_key);
+      stage.rate_key);
 }
 
 }  // namespace hippocrypt::app

@@ -1,8 +1,8 @@
 #include "app/training/stopped_result.hpp"
 
 #include <algorithm>
+#include <cmath>
 
-#include "actors/run_observer.hpp"
 #include "app/records/runs/learning_curve.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "app/training/train_evaluation.hpp"
@@ -30,36 +30,16 @@ Result<Bytes> saved_evaluation(const std::filesystem::path& folder) {
   return saved ? std::move(saved->strategy_state) : Bytes{};
 }
 
-Result<StoppedResult> result_by_private_scores(const std::filesystem::path& folder,
-                                               ByteView saved) {
-  HIPPOCRYPT_TRY(const auto tracker, federation::EvaluationTracker::read(saved));
-  if (!tracker.has_result()) return StoppedResult{};
-  return StoppedResult{tracker.kept_adapter(), actors::with_origin(tracker.result(), folder)};
-}
-
-/// Returns whether a round after the best one was measured, and was worse.
-bool beats_later_round(const federation::BestModel& best, const std::filesystem::path& folder,
+/// Returns the newest held-out loss of a round after the best one. It is infinite if nothing speaks
+/// for the last state, and NaN if no later round was measured.
+double loss_after_best(std::uint32_t best_round, const std::filesystem::path& folder,
                        const federation::RunRecord& record) {
   const auto metrics = read_run_metrics(folder);
-  if (!metrics) return true;  // Nothing then speaks for the last state.
-  const auto losses = curve_points(learning_curve(*metrics, record), &RoundLosses::heldout);
-  return losses.empty() || (losses.back().x > best.round() && best.beats(losses.back().y));
-}
-
-Result<StoppedResult> result_by_exact_loss(const std::filesystem::path& folder,
-                                           federation::RunRecord& record) {
-  HIPPOCRYPT_TRY(const auto best, federation::BestModel::read(folder, record.steps_per_round));
-  if (best.round() == 0) return StoppedResult{};
   // A killed `train` may have measured rounds after its last checkpoint.
-  if (best.round() <= record.rounds && !beats_later_round(best, folder, record))
-    return StoppedResult{};
-  record.rounds = std::max(record.rounds, best.round());
-  record.kept_round = best.round();
-  for (federation::HospitalRecord& hospital : record.hospitals) {
-    const auto own = best.losses().find(hospital.name);
-    if (own != best.losses().end()) hospital.loss_after = own->second;
-  }
-  return StoppedResult{best.values()};
+  if (!metrics || best_round > record.rounds) return HUGE_VAL;
+  const auto losses = curve_points(learning_curve(*metrics, record), &RoundLosses::heldout);
+  if (losses.empty()) return HUGE_VAL;
+  return losses.back().x > best_round ? losses.back().y : events::unknown;
 }
 
 }  // namespace
@@ -67,9 +47,17 @@ Result<StoppedResult> result_by_exact_loss(const std::filesystem::path& folder,
 Result<StoppedResult> choose_stopped_result(const std::filesystem::path& run_folder,
                                             federation::RunRecord& record) {
   HIPPOCRYPT_TRY(const Bytes saved, saved_evaluation(run_folder));
-  if (!saved.empty()) return result_by_private_scores(run_folder, saved);
-  if (is_private(record)) return StoppedResult{};
-  return result_by_exact_loss(run_folder, record);
+  StoppedResult result;
+  if (!saved.empty()) {
+    HIPPOCRYPT_TRY(const auto tracker, federation::EvaluationTracker::read(saved));
+    result.evaluation = tracker.choose(result.values);
+  } else if (!is_private(record)) {
+    HIPPOCRYPT_TRY(const auto best, federation::BestModel::read(run_folder, record.steps_per_round));
+    if (best.choose(loss_after_best(best.round(), run_folder, record), record))
+      result.values = best.values();
+    record.rounds = std::max(record.rounds, record.kept_round);
+  }
+  return result;
 }
 
 }  // namespace hippocrypt::app

@@ -1,6 +1,6 @@
 #pragma once
 // Chooses the model of a stopped run from what its folder holds, by the rules with which a run that
-// ends by itself chooses: BestModel::beats without noise, and EvaluationTracker::has_result.
+// ends by itself chooses: BestModel::choose without noise, and EvaluationTracker::choose.
 
 #include <filesystem>
 #include <optional>

@@ -6,7 +6,6 @@
 #include "base/file.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/common/round_vector.hpp"
-#include "federation/evaluation/evaluation_file.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -76,15 +75,6 @@ Status TrainEvaluation::finish(const std::vector<float>& values, const std::atom
   const std::uint32_t last = tracker_.result().rounds_planned;
   HIPPOCRYPT_TRY(const bool has_patience, end_round(last, values, stop));
   return has_patience ? score(last + 1, stop) : Status{};
-}
-
-Status TrainEvaluation::choose(std::vector<float>& values,
-                               const std::filesystem::path& adapter) const {
-  const auto file = adapter / federation::evaluation_file;
-  // A run that has run out of budget before may have left the scores of another result.
-  if (!tracker_.has_result()) return is_there(file) ? remove_file(file) : Status{};
-  values = tracker_.kept_adapter();
-  return write_file_atomically(file, encode_evaluation(tracker_.result()));
 }
 
 }  // namespace hippocrypt::app

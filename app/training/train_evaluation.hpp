@@ -25,9 +25,7 @@ class TrainEvaluation {
                          const std::atomic<bool>& stop);
   /// Scores what is left after training. Errors: as above.
   Status finish(const std::vector<float>& values, const std::atomic<bool>& stop);
-  /// Replaces the last values with those that scored best, if any did, and then writes the scores
-  /// into the folder `adapter`. Errors: io.
-  Status choose(std::vector<float>& values, const std::filesystem::path& adapter) const;
+  const federation::EvaluationTracker& tracker() const { return tracker_; }
 
  private:
   Status score(std::uint32_t round, const std::atomic<bool>& stop);

@@ -7,21 +7,22 @@
 #include <cmath>
 #include <memory>
 
+#include "actors/hospital_events.hpp"
 #include "actors/run_observer.hpp"
 #include "app/training/internal_run.hpp"
 #include "app/training/logged_steps.hpp"
 #include "app/training/train_backend.hpp"
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_evaluation.hpp"
-#include "app/training/train_notices.hpp"
-#include "app/training/train_result.hpp"
 #include "base/phase_timer.hpp"
 #include "base/shell_word.hpp"
 #include "federation/client/backend/caught_server.hpp"
 #include "federation/client/state/best_model.hpp"
 #include "federation/client/state/durable_steps.hpp"
+#include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/state/run_leftovers.hpp"
-#include "federation/common/collusion_fields.hpp"
+#include "federation/common/parts/parts.hpp"
+#include "federation/common/round_vector.hpp"
 #include "federation/report/attendance.hpp"
 #include "federation/report/run_start.hpp"
 
@@ -40,21 +41,15 @@ class SoloRun {
 
   Status set_up() {
     HIPPOCRYPT_TRY(record_.dp_forward, forward_record(config_, site_.model_config()->hidden));
-    note_training_data(options_, site_);
+    describe_notes();
     site_.engine().watch(options_.on_stage);
-    HIPPOCRYPT_TRY_VOID(prepare());
-    if (options_.resume) HIPPOCRYPT_TRY_VOID(restore());
-    if (!options_.resume || (state_.steps_done == 0 && std::isnan(state_.loss_before)))
-      HIPPOCRYPT_TRY_VOID(measure_start());
-    entry().loss_before = state_.loss_before;
+    if (const Status prepared = prepare(); !prepared) return ended_before_steps(prepared.error());
     if (hospital_.evaluator() != nullptr) {
       evaluation_ =
           std::make_unique<TrainEvaluation>(hospital_, evaluation_state_file(folder_), note_);
       HIPPOCRYPT_TRY_VOID(evaluation_->restore());
     }
-    if (config_.keeps_best()) {
-      HIPPOCRYPT_TRY(best_, federation::BestModel::open(config_, folder_, state_.values.size()));
-    }
+    HIPPOCRYPT_TRY(best_, federation::BestModel::open(config_, folder_, state_.values.size()));
     return is_private(config_.privacy) ? open_journal() : Status{};
   }
 
@@ -63,17 +58,11 @@ class SoloRun {
     begin();
     const Status trained = train();
     if (const auto wraps = wrap_warning(hospital_.oracle())) note_(*wraps);
-    const Status ended = end(trained);
-    HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
-    if (!trained) return explained(trained.error());
-    if (!ended) return explained(ended.error());
+    if (const Status ended = end(trained); !ended) return explained(ended.error());
     hospital_.end_run();
     federation::delete_leftovers(folder_);
     HIPPOCRYPT_TRY_VOID(observer_->status());
-    const actors::HeldoutSize size{
-        entry().name, site_.heldout().size(), federation::predicted_tokens(site_.heldout()),
-        hospital_.patient_losses(), site_.data_report().heldout_notes_unused};
-    return actors::RunResult{folder_, record_, {{size.hospital, size}}};
+    return actors::RunResult{folder_, record_, {{site_.name(), actors::heldout_size(hospital_)}}};
   }
 
  private:
@@ -85,6 +74,15 @@ class SoloRun {
     return static_cast<std::uint32_t>(steps / config_.run.steps_per_round);
   }
   void tell(const Event& event) { observer_ ? observer_->take(event) : options_.on_event(event); }
+
+  void describe_notes() {
+    const federation::DataReport& report = site_.data_report();
+    for (const auto& sentence : report.reading) {
+      const bool is_highlight = std::ranges::contains(report.highlights, sentence);
+      tell(events::Note{{}, 0, sentence, "notes_read", is_highlight});
+    }
+    std::ranges::for_each(actors::opening_notices(hospital_), note_);
+  }
 
   Result<double> heldout_loss(federation::WorkKind kind, std::uint32_t round = 0) {
     auto loss = hospital_.loss_of(state_.values, kind, round);
@@ -101,43 +99,37 @@ class SoloRun {
             error.code == Errc::limit_exceeded || error.code == Errc::mismatch);
   }
 
-  bool resumes_before_steps() const { return config_.uses_features() || options_.server_site; }
-  bool is_early_pause(const Error& error) const {
-    return resumes_before_steps() && is_pause(error);
+  /// Stored rows and a remote server's hints can take minutes, and are kept for a resumed run.
+  bool resumes_before_steps() const {
+    return federation::Parts{config_}.stored_rows() || options_.server_site;
   }
 
-  /// This can take minutes, so a new run that ends here says how it ended.
   Status prepare() {
-    if (resumes_before_steps() && !options_.resume) {
-      // A checkpoint lets the run resume with what it has computed so far.
+    if (!options_.resume) {
       state_.values = site_.start_values();
       state_.loss_before = events::unknown;
-      HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
-      HIPPOCRYPT_TRY_VOID(keep());
+      if (resumes_before_steps()) {
+        HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
+        HIPPOCRYPT_TRY_VOID(keep());
+      }
     }
-    Status prepared = hospital_.prepare({note_, [this] { return options_.stop->load(); }});
-    if (!prepared && is_early_pause(prepared.error())) return paused(prepared.error());
-    if (prepared || options_.resume) return prepared;
-    record_.status = federation::RunStatus::failed;
-    entry().failure = prepared.error().detail;
-    HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
-    return prepared;
-  }
-
-  /// Records a pause before the first step of this process.
-  Error paused(const Error& cause) {
-    if (options_.resume) return explained(cause);  // The earlier record has the steps.
-    record_.status = federation::RunStatus::interrupted;
-    const Status saved = federation::save_run_record(folder_, record_);
-    return saved ? explained(cause) : saved.error();
-  }
-
-  Status measure_start() {
-    state_.values = site_.start_values();
-    const Result<double> loss = heldout_loss(federation::WorkKind::loss_before);
-    if (!loss) return is_early_pause(loss.error()) ? paused(loss.error()) : loss.error();
-    state_.loss_before = *loss;
+    HIPPOCRYPT_TRY_VOID(hospital_.prepare({note_, [this] { return options_.stop->load(); }}));
+    if (options_.resume) HIPPOCRYPT_TRY_VOID(restore());
+    if (state_.steps_done == 0 && std::isnan(state_.loss_before)) {
+      state_.values = site_.start_values();
+      HIPPOCRYPT_TRY(state_.loss_before, heldout_loss(federation::WorkKind::loss_before));
+    }
     return {};
+  }
+
+  /// A new run records how it has ended. The earlier record of a resumed one has its steps.
+  Error ended_before_steps(const Error& cause) {
+    const bool can_resume = resumes_before_steps() && is_pause(cause);
+    record_.status = can_resume ? federation::RunStatus::interrupted : federation::RunStatus::failed;
+    if (!can_resume) entry().failure = cause.detail;
+    const Status saved = options_.resume ? Status{} : federation::save_run_record(folder_, record_);
+    if (!saved) return saved.error();
+    return can_resume ? explained(cause) : cause;
   }
 
   Status restore() {
@@ -177,11 +169,10 @@ class SoloRun {
   }
 
   void begin() {
+    record_.rounds = rounds_in(site_.trainer().steps_done());
     observer_ = std::make_unique<actors::RunObserver>(folder_, record_, options_.on_event);
-    round_began_ = logged_.began = std::chrono::steady_clock::now();
-    auto start = federation::metrics::run_start(
-        config_, rounds_in(site_.trainer().steps_done()) + 1, options_.is_capped);
-    start.budgets = {{entry().name, entry().budget}};
+    round_.time = logged_.began = std::chrono::steady_clock::now();
+    auto start = federation::metrics::run_start(config_, record_, options_.is_capped);
     // Nobody else takes part.
     std::erase_if(start.settings, [](const auto& setting) {
       const std::string section = setting.first.substr(0, setting.first.find('.'));
@@ -190,11 +181,10 @@ class SoloRun {
     tell(start);
     if (!options_.resume) tell(events::Evaluation{0, state_.loss_before});
     // A process can be killed after it has kept a round's last step, and before it has reported it.
-    const std::uint32_t kept = rounds_in(site_.trainer().steps_done());
-    if (kept == 0) return;
+    if (record_.rounds == 0) return;
     const auto written = federation::metrics::read_metrics(folder_ / "metrics.jsonl");
-    if (written && !attendance_in(*written).of(entry().name).counted.contains(kept))
-      close_round(kept, 0);
+    if (written && !attendance_in(*written).of(site_.name()).counted.contains(record_.rounds))
+      close_round(record_.rounds, 0);
   }
 
   Status train() {
@@ -213,11 +203,13 @@ class SoloRun {
       if (!continues) return false;
     }
     if (!config_.simulation.evaluates_before(round)) return true;
-    round_loss_ = state_.loss_before;
+    double& loss = round_.heldout_loss = state_.loss_before;
     if (round == 1) return true;
-    HIPPOCRYPT_TRY(round_loss_, heldout_loss(federation::WorkKind::training, round));
-    tell(events::Evaluation{site_.trainer().steps_done(), round_loss_});
-    return best_ ? best_->consider(round - 1, {{entry().name, round_loss_}}, state_.values) : true;
+    HIPPOCRYPT_TRY(loss, heldout_loss(federation::WorkKind::training, round));
+    tell(events::Evaluation{site_.trainer().steps_done(), loss});
+    if (!best_) return true;
+    HIPPOCRYPT_TRY_VOID(best_->take({site_.name(), round - 1, loss, state_.values}, 1));
+    return !best_->has_enough();
   }
 
   void on_step(const federation::StepReport& report) {
@@ -232,22 +224,16 @@ class SoloRun {
   }
 
   void end_round(std::uint32_t number) {
-    auto part = hospital_.round_event(number, std::exchange(round_traffic_, hospital_.traffic()));
-    part.status = "contributed";
-    part.seconds = seconds_since(std::exchange(round_began_, std::chrono::steady_clock::now()));
-    part.heldout_loss = std::exchange(round_loss_, events::unknown);
+    const auto began = std::exchange(round_, {hospital_.traffic()});
+    const auto part = actors::part_in_round(hospital_, began, {.round = number});
     tell(part);
     close_round(number, part.seconds);
     std::ranges::for_each(hospital_.take_warnings(), note_);
   }
 
   void close_round(std::uint32_t number, double seconds) {
-    events::Round round;
-    round.round = number;
-    round.outcome = "closed";
-    round.contributed = {entry().name};
-    round.seconds = seconds;
-    tell(round);
+    observer_->hear(federation::RoundSummary{
+        number, 1, federation::RoundOutcome::closed, {site_.name()}, {}, seconds, {}});
   }
 
   Status keep() {
@@ -266,32 +252,26 @@ class SoloRun {
     state_.seconds = earlier_seconds_ + seconds_since(began_);
   }
 
-  /// The adapter, its loss and the record, however the training ended. Errors: those of evaluate
-  /// and of writing the adapter.
+  /// Keeps the adapter and the record, however the training has ended. Returns its error, or else
+  /// that of measuring and writing the result.
   Status end(const Status& trained) {
-    const bool is_paused = !trained && is_pause(trained.error());
-    record_.status = is_paused ? federation::RunStatus::interrupted : federation::RunStatus::failed;
-    if (!trained) entry().failure = trained.error().detail;
+    const auto has_code = [&trained](Errc code) { return !trained && trained.error().code == code; };
+    Status kept;
     // What led to infinity is not applied again.
-    const bool diverged = !trained && trained.error().code == Errc::not_finite;
-    if (diverged && steps_) HIPPOCRYPT_TRY_VOID(steps_->forget(state_.steps_done));
-    Status outcome;
-    const bool no_budget = !trained && trained.error().code == Errc::budget_exhausted;
-    if (trained || (no_budget && site_.trainer().steps_done() > 0)) outcome = finish();
+    if (has_code(Errc::not_finite) && steps_) kept = steps_->forget(state_.steps_done);
+    if (trained || (has_code(Errc::budget_exhausted) && site_.trainer().steps_done() > 0))
+      kept = keep_result();
     update_costs();
-    record_.rounds = rounds_in(state_.steps_done);
+    federation::Report report = hospital_.leave();
+    report.loss_before = state_.loss_before;
+    report.loss_after = entry().loss_after;
+    report.bytes_up = state_.bytes_up;
+    report.bytes_down = state_.bytes_down;
+    if (!trained) report.failure = trained.error().detail;
+    observer_->hear(report);
     record_.seconds = state_.seconds;
-    record_.bytes_up = state_.bytes_up;
-    record_.bytes_down = state_.bytes_down;
-    const auto status = site_.engine().status(config_.run.steps_per_round);
-    entry().epsilon = status.spent.epsilon;
-    entry().collusion = status.collusion;
-    entry().delta_overflow = status.delta_total - status.delta;
-    entry().steps = state_.steps_done;
-    if (trained && outcome) record_.status = federation::RunStatus::finished;
-    if (!outcome && is_pause(outcome.error())) record_.status = federation::RunStatus::interrupted;
-    tell(actors::run_end(record_, trained));
-    return outcome;
+    const auto pauses = [this](const Status& status) { return !status && is_pause(status.error()); };
+    return observer_->end(trained ? kept : trained, pauses(trained) || pauses(kept));
   }
 
   Status measure_result() {
@@ -302,23 +282,24 @@ class SoloRun {
 
   /// Leaves the values of the last step, or of the best round.
   Status choose_result() {
-    if (evaluation_) HIPPOCRYPT_TRY_VOID(evaluation_->choose(state_.values, folder_ / "adapter"));
-    // A run that has stopped early has just measured its last model, and knows a better one.
-    const bool has_stopped = best_ && best_->beats(round_loss_);
-    if (!has_stopped) {
+    if (evaluation_)
+      HIPPOCRYPT_TRY_VOID(actors::keep_scores(folder_, evaluation_->tracker().choose(state_.values)));
+    // A run that has stopped early may just have measured its last model, and know a better one.
+    if (!best_ || !best_->choose(round_.heldout_loss, record_)) {
       HIPPOCRYPT_TRY_VOID(measure_result());
       tell(events::Evaluation{site_.trainer().steps_done(), entry().loss_after});
-      if (!best_ || !best_->beats(entry().loss_after)) return {};
+      if (!best_ || !best_->choose(entry().loss_after, record_)) return {};
     }
     state_.values = best_->values();
-    record_.kept_round = best_->round();
     return measure_result();
   }
 
-  Status finish() {
+  Status keep_result() {
     HIPPOCRYPT_TRY_VOID(choose_result());
-    return write_trained_adapter(config_, site_.trainer().adapter_of(state_.values), folder_,
-                                 record_);
+    observer_->hear(
+        federation::FinalAdapter{round_vector(config_.aggregation.strategy, state_.values)});
+    return observer_->keep_adapter(config_, site_.model().adapter,
+                                   federation::run_in_ledgers(config_, record_, folder_));
   }
 
   Error explained(const Error& error) const {
@@ -347,15 +328,25 @@ class SoloRun {
   // These two are of the run before it was resumed.
   federation::DurableRounds::Traffic earlier_traffic_{state_.bytes_up, state_.bytes_down};
   double earlier_seconds_ = state_.seconds;
-  std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now(), round_began_;
-  federation::DurableRounds::Traffic round_traffic_;  // when the round began
-  double round_loss_ = events::unknown;               // held-out, when the round began
+  std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  actors::RoundBeginning round_;  // of the round under way
   LoggedSteps logged_;
   std::unique_ptr<actors::RunObserver> observer_;    // null before the RunStart
   std::unique_ptr<federation::DurableSteps> steps_;  // null without noise
   std::unique_ptr<TrainEvaluation> evaluation_;      // null without [evaluation]
   std::optional<federation::BestModel> best_;
 };
+
+/// Without noise no delta depends on batches that do not fit a step, but whoever trains should know.
+void note_full_lots(const TrainOptions& options, const privacy::DpSgdParams& params) {
+  if (federation::is_private(params) || params.overflow_probability < 0.01) return;
+  options.note(Notice::warning(
+      "batch_size",
+      fmt::format("with probability {:.2g} a batch has more tokens than a step can hold, so "
+                  "patients or notes are dropped from it at random; raise encryption.train_tiles "
+                  "or training.accumulate, or lower privacy.sampling_rate",
+                  params.overflow_probability)));
+}
 
 }  // namespace
 

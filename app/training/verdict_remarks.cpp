@@ -7,6 +7,7 @@
 #include "base/text_table.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "task/notes/bootstrap.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -39,8 +40,7 @@ std::string curve_remarks(const federation::FederationConfig& config,
   if (heldout.size() < 3 || !may_advise(config)) return {};
   const Point lowest = *std::ranges::min_element(heldout, {}, &Point::y), last = heldout.back();
   std::string text;
-  // Clipping makes a head or an output adapter overconfident, which raises its loss too.
-  const bool overfits = !config.uses_features() && lowest.x > 0 &&
+  const bool overfits = federation::Parts{config}.readout().loss_ranks_models && lowest.x > 0 &&
                         last.y > (1 + clear_share) * lowest.y + clear_rise &&
                         training_loss_fell(curve, lowest.x);
   if (overfits) {

@@ -5,17 +5,21 @@
 #include <algorithm>
 #include <utility>
 
+#include "federation/common/parts/parts.hpp"
+
 namespace hippocrypt::cli {
 
 using federation::WorkKind;
 
 LoraPhase LoraPhase::of(const federation::FederationConfig& config) {
-  if (config.head.rounds == 0 || !config.trains_lora()) return {};
+  const federation::Parts parts{config};
+  const auto stage = parts.model_stage();
+  if (config.head.rounds == 0 || !stage) return {};
+  // The settings do not give the layers of a model that runs whole, so all count as adapted.
+  const std::size_t layers = config.layers_used(1);
+  const double adapted = static_cast<double>(parts.adapted_layers(1)) / static_cast<double>(layers);
   // The backward pass of a layer with its gradients takes 1.7 times as long as the forward pass.
-  const auto last = static_cast<double>(config.adapter.last_blocks());
-  const double adapted =
-      last == 0 || !config.has_head() ? 1 : std::min(1.0, last / config.head.layer);
-  return {config.head.rounds + 1, static_cast<double>(config.lora_steps()),
+  return {config.head.rounds + 1, static_cast<double>(stage->steps),
           config.privacy.sampling_rate,
           config.privacy.expected_lot * config.training.patient_step_tokens(), 1 + 1.7 * adapted};
 }

@@ -171,7 +171,12 @@ Status keep_origin_history(const std::filesystem::path& run_folder,
   return write_file_atomically(run_folder / origin_file, as_bytes(history_file_text(origin)));
 }
 
+bool trains_alone(const std::filesystem::path& run_folder) {
+  return is_there(run_folder / "checkpoints");
+}
+
 Result<AdapterStatement> read_kept_origin(const std::filesystem::path& run_folder) {
+  if (trains_alone(run_folder)) return AdapterStatement{};
   return read_statement_file(run_folder / origin_file);
 }
 

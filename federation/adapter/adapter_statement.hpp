@@ -57,7 +57,9 @@ Status copy_model_statement(const std::filesystem::path& from, const std::filesy
 /// ends. `adapter` is empty for a fresh one. Errors: those of read_statement.
 Status keep_origin(const std::filesystem::path& run_folder, const std::filesystem::path& adapter);
 Status keep_origin_history(const std::filesystem::path& run_folder, const AdapterStatement& origin);
-/// Returns what those two have kept. Errors: those of read_statement.
+/// Only `train` keeps checkpoints. It trains at one of its file's hospitals, and has no origin.
+bool trains_alone(const std::filesystem::path& run_folder);
+/// Returns what has been kept, which is empty for `train`. Errors: those of read_statement.
 Result<AdapterStatement> read_kept_origin(const std::filesystem::path& run_folder);
 
 /// Keeps the history of other models whose outputs the run uses. One that a resumed run no longer

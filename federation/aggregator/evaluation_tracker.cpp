@@ -72,6 +72,12 @@ bool EvaluationTracker::has_result() const {
          (!history.rounds.empty() && history.rounds.back().round > history.kept_round);
 }
 
+std::optional<EvaluationResult> EvaluationTracker::choose(std::vector<float>& last) const {
+  if (!has_result()) return std::nullopt;
+  last = kept_;
+  return result_;
+}
+
 Bytes EvaluationTracker::save(ByteView strategy_state) const {
   const Bytes history = encode_evaluation(result_);
   ByteWriter writer;

@@ -2,6 +2,7 @@
 // The aggregator's side of private evaluation. The updates of a round end in the counts for the
 // adapter that the round began with, so a last round without training scores the final adapter.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,8 @@ class EvaluationTracker {
   /// a later one has scored worse. Otherwise the result is the last adapter, which has no score.
   bool has_result() const;
   const std::vector<float>& kept_adapter() const { return kept_; }
+  /// If it has a result, puts that in the place of the last values and returns the scores.
+  std::optional<EvaluationResult> choose(std::vector<float>& last) const;
 
   /// Returns its own state followed by the strategy's, so that both are stored at once.
   Bytes save(ByteView strategy_state) const;

@@ -36,10 +36,10 @@ Bytes RoundCoordinator::saved_state() const {
 }
 
 Finish RoundCoordinator::finish_for(std::vector<std::string> hospitals) const {
-  if (!evaluation_ || (config_.has_ended_early && !evaluation_->has_result()))
-    return {std::move(hospitals), global_};
-  return {std::move(hospitals), evaluation_->kept_adapter(),
-          encode_evaluation(evaluation_->result())};
+  Finish finish{std::move(hospitals), global_};
+  const auto scores = evaluation_ ? evaluation_->choose(finish.values) : std::nullopt;
+  if (scores) finish.evaluation = encode_evaluation(*scores);
+  return finish;
 }
 
 Result<RoundCoordinator> RoundCoordinator::resume(CoordinatorConfig config,

@@ -17,20 +17,18 @@ void add_section(RunStart& start, const std::string& name, Section section) {
 
 }  // namespace
 
-RunStart run_start(const FederationConfig& config, std::uint32_t first_round,
+RunStart run_start(const FederationConfig& config, const RunRecord& record,
                    std::optional<bool> is_capped) {
   RunStart start;
   start.oracle = config.encryption.backend_name();
   start.rounds_planned = config.training_rounds();
   start.steps_per_round = config.run.steps_per_round;
-  start.first_round = first_round;
+  start.first_round = record.rounds + 1;
   start.unit = to_string(config.privacy.unit);
   if (config.privacy.patients == 0) is_capped = false;
   if (is_capped) start.relation = *is_capped ? "replace_one" : "add_remove";
   start.delta = config.privacy.delta;
-  for (const auto& hospital : config.hospitals) {
-    start.budgets[hospital.name] = config.budget_of(hospital);
-  }
+  for (const auto& hospital : record.hospitals) start.budgets[hospital.name] = hospital.budget;
   if (!config.hospitals.empty()) {
     for (const auto& setting : run_settings(config, 0)) {
       if (setting.key != "hospital.name") start.settings[setting.key] = setting.value;

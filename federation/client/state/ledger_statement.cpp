@@ -50,11 +50,6 @@ void state_rows(const RunRows& own, StatedRun& run, StatedHospital& hospital) {
   hospital.delta = report->delta_total;
 }
 
-/// Only `train` keeps checkpoints. It trains at one of its file's hospitals, and has no origin.
-bool trains_alone(const std::filesystem::path& run_folder) {
-  return is_there(run_folder / "checkpoints");
-}
-
 /// A simulation keeps its aggregator's journal, and a hospital that has joined a federation has
 /// none.
 bool has_joined(const std::filesystem::path& run_folder) {
@@ -185,8 +180,7 @@ Result<AdapterStatement> history_of_run(const RunRecord& record,
   // Without a plan, nothing is known of the base model.
   AdapterStatement history = read_run_plan(run_folder).value_or(AdapterStatement{{}, true});
   if (!history.runs.empty()) history.runs.pop_back();
-  HIPPOCRYPT_TRY(auto own, trains_alone(run_folder) ? read_start_statement(run_folder)
-                                                    : read_origin(run_folder));
+  HIPPOCRYPT_TRY(auto own, read_origin(run_folder));
   StatedRun run = run_in_ledgers(record, run_folder);
   history.progress = progress_of(record, run, run_folder);
   own.add(std::move(run));
