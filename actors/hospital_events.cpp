@@ -31,11 +31,12 @@ HeldoutSize heldout_size(const federation::Hospital& hospital) {
           hospital.patient_losses(), site.data_report().heldout_notes_unused};
 }
 
-events::Hospital part_in_round(const federation::Hospital& hospital, const RoundBeginning& began,
-                               const federation::Update& update) {
-  events::Hospital part = hospital.round_event(update.round, began.traffic);
-  part.status = status_text(update.status);
-  part.detail = update.reason;
+events::Hospital part_in_round(const federation::Hospital& hospital, std::uint32_t round,
+                               const RoundBeginning& began, federation::UpdateStatus status,
+                               std::string reason) {
+  events::Hospital part = hospital.round_event(round, began.traffic);
+  part.status = status_text(status);
+  part.detail = std::move(reason);
   part.heldout_loss = began.heldout_loss;
   part.seconds = seconds_since(began.time);
   return part;

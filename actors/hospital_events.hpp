@@ -21,8 +21,10 @@ struct RoundBeginning {
   std::chrono::steady_clock::time_point time = std::chrono::steady_clock::now();
 };
 
-/// Returns the event of the hospital's part in the round that `update` answers.
-events::Hospital part_in_round(const federation::Hospital& hospital, const RoundBeginning& began,
-                               const federation::Update& update);
+/// Returns the event of the hospital's part in a round, which has ended with `status`.
+events::Hospital part_in_round(
+    const federation::Hospital& hospital, std::uint32_t round, const RoundBeginning& began,
+    federation::UpdateStatus status = federation::UpdateStatus::contributed,
+    std::string reason = {});
 
 }  // namespace hippocrypt::actors

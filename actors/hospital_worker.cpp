@@ -81,7 +81,7 @@ double heldout_loss(WorkerSelf self, const federation::RoundStart& start) {
   if (loss && config.keeps_best()) {
     tell(state.spec.observer,
          federation::MeasuredAdapter{name_of(self), start.round - 1, *loss,
-                         adapter_part(config.aggregation.strategy, start.values)});
+                                     adapter_part(config.aggregation.strategy, start.values)});
   }
   if (loss) return *loss;
   note(self,
@@ -132,7 +132,8 @@ void train(WorkerSelf self, const federation::RoundStart& start) {
   auto update = self->state.hospital->train(start, spec.signals->stop, on_step);
   if (const auto wraps = wrap_warning(self->state.hospital->oracle())) note(self, *wraps);
   note_warnings(self);
-  tell(spec.observer, Event{part_in_round(*self->state.hospital, began, update)});
+  tell(spec.observer, Event{part_in_round(*self->state.hospital, update.round, began, update.status,
+                                          update.reason)});
   if (!withdraws(self)) self->send(spec.client, trained_atom::value, std::move(update));
 }
 

@@ -69,16 +69,32 @@ void catch_up_with_journal(OpenRun& run) {
   add_missing_rounds(run.result.run_folder, record);
 }
 
+federation::RoundSummary round_alone(const federation::RunRecord& record, std::uint32_t round,
+                                     double seconds) {
+  return {round,   1, federation::RoundOutcome::closed, {record.hospitals.front().name}, {},
+          seconds, {}};
+}
+
+std::vector<federation::RoundSummary> missing_rounds(const std::filesystem::path& run_folder,
+                                                     const federation::RunRecord& record) {
+  const auto written = metrics::read_metrics(run_folder / "metrics.jsonl");
+  if (!written) return {};
+  const std::uint32_t first = last_round_in(*written) + 1;
+  std::vector<federation::RoundSummary> missing;
+  if (federation::trains_alone(run_folder)) {
+    // `train` reports a round before it takes a further step.
+    if (first <= record.rounds) missing.push_back(round_alone(record, record.rounds));
+  } else if (auto kept = federation::RunJournal::summaries_in(run_folder, first, record.rounds)) {
+    missing = std::move(*kept);
+  }
+  return missing;
+}
+
 void add_missing_rounds(const std::filesystem::path& run_folder,
                         const federation::RunRecord& record) {
-  const auto file = run_folder / "metrics.jsonl";
-  const auto written = metrics::read_metrics(file);
-  if (!written) return;
-  const auto missing =
-      federation::RunJournal::summaries_in(run_folder, last_round_in(*written) + 1, record.rounds);
-  if (!missing) return;
-  metrics::MetricsWriter out{file, record.run};
-  for (const federation::RoundSummary& summary : *missing) out.write(metrics::round_of(summary));
+  for (const federation::RoundSummary& summary : missing_rounds(run_folder, record))
+    metrics::MetricsWriter{run_folder / "metrics.jsonl", record.run}.write(
+        metrics::round_of(summary));
 }
 
 Status keep_origin_of(const OpenRun& run, const std::filesystem::path& continues) {

@@ -43,7 +43,14 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
 /// the journal cannot be read, nothing changes, and the next aggregator reports the error.
 void catch_up_with_journal(OpenRun& run);
 
-/// Appends to the metrics those of the record's rounds that only the aggregator's journal has.
+/// Returns the summary of a round of `train`, whose record has one hospital.
+federation::RoundSummary round_alone(const federation::RunRecord& record, std::uint32_t round,
+                                     double seconds = 0);
+
+/// Returns those of the record's rounds that a killed process has kept, but not reported.
+std::vector<federation::RoundSummary> missing_rounds(const std::filesystem::path& run_folder,
+                                                     const federation::RunRecord& record);
+/// Appends them to the metrics.
 void add_missing_rounds(const std::filesystem::path& run_folder,
                         const federation::RunRecord& record);
 

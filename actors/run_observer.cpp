@@ -100,8 +100,12 @@ Status RunObserver::end(const Status& outcome, bool is_pause) {
     const bool is_stopped = is_pause || outcome.error().code == Errc::cancelled;
     record_.status = is_stopped ? RunStatus::interrupted : RunStatus::failed;
   }
-  events::RunEnd end{to_string(record_.status), outcome ? "" : outcome.error().detail, {},
-                     record_.adapter, record_.rounds, record_.seconds};
+  events::RunEnd end{to_string(record_.status),
+                     outcome ? "" : outcome.error().detail,
+                     {},
+                     record_.adapter,
+                     record_.rounds,
+                     record_.seconds};
   for (const auto& hospital : record_.hospitals) {
     if (!hospital.failure.empty() && hospital.failure != end.cause)
       end.failing[hospital.name] = hospital.failure;

@@ -54,7 +54,8 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
   return start;
 }
 
-/// Lets the best model take what a hospital has measured. Hospitals without held-out notes never do.
+/// Lets the best model take what a hospital has measured. Hospitals without held-out notes never
+/// do.
 void take_measure(const federation::MeasuredAdapter& measured, federation::BestModel& best,
                   RunObserver& observer) {
   const auto measures = [](const auto& entry) { return entry.second.sequences > 0; };
@@ -169,11 +170,12 @@ Result<bool> hold_run(const SimulationOptions& options, const SharedStart& start
   while (!observer.done()) {
     if (*options.stop) return false;
     if (refusal) return *refusal;
-    self->receive(hear,
-                  [&](const caf::down_msg& down) {
-                    observer.lose_aggregator(self->system().render(down.reason));
-                  },
-                  caf::after(std::chrono::milliseconds{100}) >> [] {});
+    self->receive(
+        hear,
+        [&](const caf::down_msg& down) {
+          observer.lose_aggregator(self->system().render(down.reason));
+        },
+        caf::after(std::chrono::milliseconds{100}) >> [] {});
     *rounds_over = observer.rounds();
     *has_enough = best && best->has_enough();
   }

@@ -14,8 +14,8 @@
 #include "app/settings/run_lookup.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/start_run.hpp"
-#include "model/files/hospital_part.hpp"
 #include "federation/common/parts/parts.hpp"
+#include "model/files/hospital_part.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -30,7 +30,8 @@ Status check_testable(const FederationConfig& config) {
   if (config.privacy.ledger != federation::LedgerPlace::run || config.privacy.is_internal)
     return refused(
         "secrets are planted only in practice notes; audit a run of `hippocrypt rehearse`");
-  if (!federation::Parts{config}.readout().generates || (type_of(config.task).has_answers && !config.task.writes_answers()))
+  if (!federation::Parts{config}.readout().generates ||
+      (type_of(config.task).has_answers && !config.task.writes_answers()))
     return refused("secrets are planted only where a decoder learns to write answers or text");
   if (config.evaluation.only || model::is_hospital_part(config.model.path) ||
       std::ranges::any_of(config.hospitals, is_elsewhere))

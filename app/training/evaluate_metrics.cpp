@@ -7,9 +7,9 @@
 
 #include "app/inference/session/model_flags.hpp"
 #include "base/guarded_call.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "hippocrypt/model.hpp"
 #include "task/notes/prompt_pair.hpp"
-#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -60,7 +60,8 @@ std::vector<MetricOutcome> evaluate_metrics(std::span<const std::shared_ptr<Metr
                                             federation::RunNotes& notes, std::size_t hospital,
                                             const std::filesystem::path& adapter) {
   std::vector<MetricOutcome> outcomes;
-  const bool has_answers = !adapter.empty() || federation::Parts{config}.readout().answers_untrained;
+  const bool has_answers =
+      !adapter.empty() || federation::Parts{config}.readout().answers_untrained;
   if (metrics.empty() || !has_answers) return outcomes;
   auto inputs = metric_inputs(config, notes, hospital, adapter);
   for (const auto& metric : metrics) {

@@ -17,10 +17,10 @@
 #include "app/training/verdict_remarks.hpp"
 #include "base/allocation.hpp"
 #include "base/text_table.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/transformer/prompt_store.hpp"
 #include "task/scoring/loss_judgement.hpp"
-#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -57,15 +57,14 @@ std::string heldout_count(const FinishedRun& run, std::uint64_t count, bool are_
                                   ? fmt::format("{} window{} of held-out notes", all, ending)
                                   : fmt::format("{} held-out note{}", all, ending);
   if (all == count) return counted;
-  return fmt::format("{} {} of {}",
-                     run.result.record.samples_heldout ? "a random sample of" : "the first", count,
-                     counted);
+  return fmt::format("a random sample of {} of {}", count, counted);
 }
 
 task::Judgement judge_loss(const FinishedRun& run, const Verdict& loss, const task::ScoreGain& gain,
                            const std::string& basis) {
   task::TrainingGains gains{.task_measure = count_layout(run.config.task).kind};
-  const bool misleads = gain.is_worse() && !federation::Parts{run.config}.readout().loss_ranks_models;
+  const bool misleads =
+      gain.is_worse() && !federation::Parts{run.config}.readout().loss_ranks_models;
   if (!misleads && !began_with_new_head(run) && !run.start.is_lost) gains.over_start = gain;
   const char* verb = gain.is_better() ? "fell" : "rose";
   return {outcome_of(gains), fmt::format("the {} {} from {:.4f} ({}) to {:.4f} on {}{}",
@@ -96,8 +95,7 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
   if (loss.notes == 0) return std::nullopt;
   loss.before /= count;
   loss.after /= count;
-  loss.compared_with =
-      began_without_answers(run) ? "untrained head" : run.start.name(task);
+  loss.compared_with = began_without_answers(run) ? "untrained head" : run.start.name(task);
   const auto gain =
       task::ScoreGain::around(loss.before - loss.after, 2 * std::sqrt(variance) / count);
   std::string basis =

@@ -115,8 +115,8 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
   const double noise = run.record.noise_multiplier;
   const bool has_risen = curves.last > (1 + clear_loss_change) * curves.first;
   const bool is_finite = std::isfinite(loss_after) && !curves.has_rejected;
-  const bool is_derived = std::ranges::count(config.derived, stage.rate_key,
-                                             &federation::DerivedSetting::key) > 0;
+  const bool is_derived =
+      std::ranges::count(config.derived, stage.rate_key, &federation::DerivedSetting::key) > 0;
   const bool is_high = stage.passes_model() && !is_derived && rate > high_learning_rate &&
                        config.training.optimizer == federation::OptimizerKind::adamw;
   const bool is_noisy = config.privacy.expected_lot <

@@ -52,7 +52,8 @@ Result<StoppedResult> choose_stopped_result(const std::filesystem::path& run_fol
     HIPPOCRYPT_TRY(const auto tracker, federation::EvaluationTracker::read(saved));
     result.evaluation = tracker.choose(result.values);
   } else if (!is_private(record)) {
-    HIPPOCRYPT_TRY(const auto best, federation::BestModel::read(run_folder, record.steps_per_round));
+    HIPPOCRYPT_TRY(const auto best,
+                   federation::BestModel::read(run_folder, record.steps_per_round));
     if (best.choose(loss_after_best(best.round(), run_folder, record), record))
       result.values = best.values();
     record.rounds = std::max(record.rounds, record.kept_round);

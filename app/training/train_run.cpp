@@ -23,7 +23,6 @@
 #include "federation/client/state/run_leftovers.hpp"
 #include "federation/common/parts/parts.hpp"
 #include "federation/common/round_vector.hpp"
-#include "federation/report/attendance.hpp"
 #include "federation/report/run_start.hpp"
 
 namespace hippocrypt::app {
@@ -125,7 +124,8 @@ class SoloRun {
   /// A new run records how it has ended. The earlier record of a resumed one has its steps.
   Error ended_before_steps(const Error& cause) {
     const bool can_resume = resumes_before_steps() && is_pause(cause);
-    record_.status = can_resume ? federation::RunStatus::interrupted : federation::RunStatus::failed;
+    record_.status =
+        can_resume ? federation::RunStatus::interrupted : federation::RunStatus::failed;
     if (!can_resume) entry().failure = cause.detail;
     const Status saved = options_.resume ? Status{} : federation::save_run_record(folder_, record_);
     if (!saved) return saved.error();
@@ -180,11 +180,7 @@ class SoloRun {
     });
     tell(start);
     if (!options_.resume) tell(events::Evaluation{0, state_.loss_before});
-    // A process can be killed after it has kept a round's last step, and before it has reported it.
-    if (record_.rounds == 0) return;
-    const auto written = federation::metrics::read_metrics(folder_ / "metrics.jsonl");
-    if (written && !attendance_in(*written).of(site_.name()).counted.contains(record_.rounds))
-      close_round(record_.rounds, 0);
+    for (const auto& summary : actors::missing_rounds(folder_, record_)) observer_->hear(summary);
   }
 
   Status train() {
@@ -225,15 +221,10 @@ class SoloRun {
 
   void end_round(std::uint32_t number) {
     const auto began = std::exchange(round_, {hospital_.traffic()});
-    const auto part = actors::part_in_round(hospital_, began, {.round = number});
+    const auto part = actors::part_in_round(hospital_, number, began);
     tell(part);
-    close_round(number, part.seconds);
+    observer_->hear(actors::round_alone(record_, number, part.seconds));
     std::ranges::for_each(hospital_.take_warnings(), note_);
-  }
-
-  void close_round(std::uint32_t number, double seconds) {
-    observer_->hear(federation::RoundSummary{
-        number, 1, federation::RoundOutcome::closed, {site_.name()}, {}, seconds, {}});
   }
 
   Status keep() {
@@ -255,7 +246,9 @@ class SoloRun {
   /// Keeps the adapter and the record, however the training has ended. Returns its error, or else
   /// that of measuring and writing the result.
   Status end(const Status& trained) {
-    const auto has_code = [&trained](Errc code) { return !trained && trained.error().code == code; };
+    const auto has_code = [&trained](Errc code) {
+      return !trained && trained.error().code == code;
+    };
     Status kept;
     // What led to infinity is not applied again.
     if (has_code(Errc::not_finite) && steps_) kept = steps_->forget(state_.steps_done);
@@ -270,7 +263,9 @@ class SoloRun {
     if (!trained) report.failure = trained.error().detail;
     observer_->hear(report);
     record_.seconds = state_.seconds;
-    const auto pauses = [this](const Status& status) { return !status && is_pause(status.error()); };
+    const auto pauses = [this](const Status& status) {
+      return !status && is_pause(status.error());
+    };
     return observer_->end(trained ? kept : trained, pauses(trained) || pauses(kept));
   }
 
@@ -283,7 +278,8 @@ class SoloRun {
   /// Leaves the values of the last step, or of the best round.
   Status choose_result() {
     if (evaluation_)
-      HIPPOCRYPT_TRY_VOID(actors::keep_scores(folder_, evaluation_->tracker().choose(state_.values)));
+      HIPPOCRYPT_TRY_VOID(
+          actors::keep_scores(folder_, evaluation_->tracker().choose(state_.values)));
     // A run that has stopped early may just have measured its last model, and know a better one.
     if (!best_ || !best_->choose(round_.heldout_loss, record_)) {
       HIPPOCRYPT_TRY_VOID(measure_result());
@@ -337,7 +333,8 @@ class SoloRun {
   std::optional<federation::BestModel> best_;
 };
 
-/// Without noise no delta depends on batches that do not fit a step, but whoever trains should know.
+/// Without noise no delta depends on batches that do not fit a step, but whoever trains should
+/// know.
 void note_full_lots(const TrainOptions& options, const privacy::DpSgdParams& params) {
   if (federation::is_private(params) || params.overflow_probability < 0.01) return;
   options.note(Notice::warning(

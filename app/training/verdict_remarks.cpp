@@ -6,8 +6,8 @@
 
 #include "base/text_table.hpp"
 #include "federation/common/config_warnings.hpp"
-#include "task/notes/bootstrap.hpp"
 #include "federation/common/parts/parts.hpp"
+#include "task/notes/bootstrap.hpp"
 
 namespace hippocrypt::app {
 namespace {

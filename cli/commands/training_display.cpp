@@ -19,8 +19,7 @@ LoraPhase LoraPhase::of(const federation::FederationConfig& config) {
   const std::size_t layers = config.layers_used(1);
   const double adapted = static_cast<double>(parts.adapted_layers(1)) / static_cast<double>(layers);
   // The backward pass of a layer with its gradients takes 1.7 times as long as the forward pass.
-  return {config.head.rounds + 1, static_cast<double>(stage->steps),
-          config.privacy.sampling_rate,
+  return {config.head.rounds + 1, static_cast<double>(stage->steps), config.privacy.sampling_rate,
           config.privacy.expected_lot * config.training.patient_step_tokens(), 1 + 1.7 * adapted};
 }
 

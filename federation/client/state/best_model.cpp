@@ -55,7 +55,8 @@ Status BestModel::take(const MeasuredAdapter& measured, std::size_t hospitals) {
   if (incomplete_[measured.round].size() < hospitals) return {};
   Losses losses = std::move(incomplete_[measured.round]);
   incomplete_.erase(incomplete_.begin(), incomplete_.upper_bound(measured.round));
-  if (round_ == 0 || mean_over(losses) < mean_over(losses_)) return keep(measured, std::move(losses));
+  if (round_ == 0 || mean_over(losses) < mean_over(losses_))
+    return keep(measured, std::move(losses));
   has_enough_ = rounds_of_patience_ > 0 && measured.round >= round_ + rounds_of_patience_;
   return {};
 }
