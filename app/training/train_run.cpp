@@ -43,6 +43,7 @@ class SoloRun {
     describe_notes();
     site_.engine().watch(options_.on_stage);
     if (const Status prepared = prepare(); !prepared) return ended_before_steps(prepared.error());
+    entry().loss_before = state_.loss_before;
     if (hospital_.evaluator() != nullptr) {
       evaluation_ =
           std::make_unique<TrainEvaluation>(hospital_, evaluation_state_file(folder_), note_);
