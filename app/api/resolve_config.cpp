@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "app/planning/remaining_run.hpp"
+#include "app/records/runs/begun_settings.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/settings/document.hpp"
 #include "app/settings/load_config.hpp"
@@ -85,7 +86,10 @@ Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sour
     }
     HIPPOCRYPT_TRY_VOID(check_note_sources(sources, local, named.privacy));
   }
-  HIPPOCRYPT_TRY(auto resolved, read_config(document, {.notes_of = hospitals_of(sources)}));
+  std::vector<federation::Setting> begun;
+  if (!resumed.empty()) begun = begun_settings(resumed, document);
+  HIPPOCRYPT_TRY(auto resolved,
+                 read_config(document, {.notes_of = hospitals_of(sources), .begun = begun}));
   if (resolved.evaluation.counting.comes_first) {
     return document.problem("evaluation.count_first",
                             "is for a study; set it to false, and count in a run of its own with "
@@ -103,7 +107,7 @@ Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& source
     HIPPOCRYPT_TRY(const Document shared, Document::load(site.federation, {}));
     site.federation_overrides = next_run_overrides(shared, site.hospital.folder, *joined);
   }
-  HIPPOCRYPT_TRY(auto resolved, load_federation_of(site));
+  HIPPOCRYPT_TRY(auto resolved, config_of_site(site, joined.value_or("")));
   HIPPOCRYPT_TRY_VOID(check_note_sources(sources, {site.name}, resolved.privacy));
   keep_reading_of_site(site.hospital.folder, resolved);
   return with_note_sources({std::move(resolved), {}, std::move(site)}, sources);

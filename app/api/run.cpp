@@ -36,10 +36,10 @@ Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
     request.invocation =
         app::Invocation{config.file(), config.overrides(), app::hospitals_of(sources)};
   }
-  if (sources.empty()) {
-    HIPPOCRYPT_TRY(request.written,
-                   app::WrittenSettings::read(config.file(), config.overrides(), request.site));
-  }
+  HIPPOCRYPT_TRY(auto written,
+                 app::WrittenSettings::read(config.file(), config.overrides(), request.site));
+  written.has_note_sources = !sources.empty();
+  request.written = std::move(written);
   return request;
 }
 

@@ -15,7 +15,6 @@
 #include "federation/client/data/run_notes.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/hub_cache.hpp"
-#include "task/config/head_traits.hpp"
 #include "task/notes/bootstrap.hpp"
 #include "task/notes/reading/pair_notices.hpp"
 #include "task/task.hpp"
@@ -55,8 +54,8 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   for (const auto option : notes::file_options)
     source.fields.*option = absolute(source.fields.*option);
   std::vector<std::string> given{
-      "model.path=" + toml_string(absolute(study.model.path)),
-      fmt::format("training.recipe={}", head_traits(study.task).recipe), "privacy.internal=true",
+      "model.path=" + toml_string(absolute(study.model.path)), "training.effort=standard",
+      "privacy.internal=true",
       fmt::format("privacy.patients={}", std::max<std::size_t>(patients, 1)),
       "encryption.oracle=plain-int8"};
   if (!study.privacy.ledger_home.empty())
@@ -67,7 +66,9 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
                                  study_run / "own.toml", given));
   toml::table settings = own.root();
   if (const toml::node* task = shared.find("task")) settings.insert("task", *task);
-  // The study may have taken its prompt from its start.
+  // The study may have taken its rules and its prompt from its start.
+  if (type_of(study.task).has_key("matching"))
+    settings["task"].as_table()->insert("matching", std::int64_t{study.task.matching});
   if (type_of(study.task).has_key("instruction")) {
     toml::table& own_task = *settings["task"].as_table();
     own_task.insert("instruction", study.task.instruction);

@@ -8,6 +8,7 @@
 
 #include "app/settings/sections.hpp"
 #include "base/text.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/spare_steps.hpp"
 #include "privacy/accounting/calibration.hpp"
 #include "privacy/accounting/overflow.hpp"
@@ -138,8 +139,9 @@ class Derivation {
     }
     // Even with an activated adapter, whole sequences pass the layers below it in a micro-batch.
     const std::uint64_t for_unit = rounded_up(config_.training.max_patient_tokens, tile);
-    // A head trains on stored features, so its batch needs no tiles.
-    if (config_.privacy.patients == 0 || !config_.trains_lora()) {
+    // A batch of stored rows needs no tiles.
+    const auto stage = federation::Parts{config_}.model_stage();
+    if (config_.privacy.patients == 0 || !stage) {
       if (!is_open("encryption.train_tiles") || encryption.train_tiles >= for_unit) return {};
       set("encryption.train_tiles", encryption.train_tiles, static_cast<double>(for_unit),
           "fits a patient of max_patient_tokens");
@@ -149,12 +151,12 @@ class Derivation {
     const std::uint64_t patients =
         privacy::largest_lot(config_.sampled_units(), privacy.sampling_rate,
                              privacy::charged_overflow(privacy.delta, steps_));
-    return room_for(patients, for_unit);
+    return room_for(patients, for_unit, stage->step_tokens_key);
   }
 
   /// For so many patients with max_patient_tokens each, and two more: a lot counts as full when
   /// another patient might not fit, and a hospital's own bound may be coarser by one.
-  Status room_for(std::uint64_t patients, std::uint64_t for_unit) {
+  Status room_for(std::uint64_t patients, std::uint64_t for_unit, const char* tokens_key) {
     auto& encryption = config_.encryption;
     auto& accumulate = config_.training.accumulate;
     const std::uint64_t tile = encryption.tile_tokens;
@@ -162,7 +164,7 @@ class Derivation {
     const std::uint64_t needed = (patients + 2) * unit;
     const std::string reason = fmt::format(
         "a step holds {} patients of {}; a larger batch is less likely than 1 % of delta", patients,
-        config_.adapter.is_activated() ? "max_patient_answer_tokens" : "max_patient_tokens");
+        tokens_key);
     const bool open_passes = is_open("training.accumulate");
     if (is_open("encryption.train_tiles")) {
       std::uint64_t usual = std::max(usual_tiles, for_unit) * tile;

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "app/settings/open_settings.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/training_size.hpp"
 
 namespace hippocrypt::app {
@@ -38,7 +39,8 @@ class EpochRules : OpenSettings {
     return static_cast<double>(usual_.run.rounds) * usual_.run.steps_per_round;
   }
   bool counts_epochs() const {
-    return !is_private(usual_.privacy) && usual_.training.recipe > 0 && usual_.trains_lora();
+    return !is_private(usual_.privacy) && usual_.training.recipe > 0 &&
+           federation::Parts{usual_}.last_stage().passes_model();
   }
 
   void take_rate(double rate, std::string reason) {

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "app/settings/sections.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "privacy/accounting/calibration.hpp"
 
 namespace hippocrypt::app {
@@ -100,8 +101,7 @@ Status derive_scoring(const Document& document, federation::FederationConfig& co
         {"evaluation.epsilon", "evaluation"},
         "an evaluation spends privacy budget; set evaluation.epsilon above 0, such as 2");
   }
-  // An untrained head finds nothing. Runs of earlier recipes keep the noise that they began with.
-  if (config.training.recipe >= 3 && config.has_head() && config.adapter.start.empty() &&
+  if (config.training.recipe > 0 && !federation::Parts{config}.readout().answers_untrained &&
       !evaluation.only && document.find("evaluation.before") == nullptr)
     evaluation.before = false;
   HIPPOCRYPT_TRY_VOID(check_evaluation(document, config));

@@ -1,6 +1,7 @@
 #include "app/settings/factor_setting.hpp"
 
 #include "federation/adapter/frozen_factor.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/run_settings.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/task_type.hpp"
@@ -8,7 +9,7 @@
 namespace hippocrypt::app {
 
 bool follows_answer_recipe(const federation::FederationConfig& config) {
-  return config.training.recipe >= answer_recipe && has_answer_rules(config.task) &&
+  return config.training.recipe > 0 && has_answer_rules(config.task) &&
          federation::is_private(config.privacy) && !model::is_encoder(config.model.path.string());
 }
 
@@ -19,7 +20,8 @@ bool has_answer_rules(const task::TaskConfig& task) {
 bool trains_on_kept_states(const federation::FederationConfig& config) {
   const bool keeps_states = config.adapter.last_blocks() > 0 && !config.dp_forward &&
                             config.training.hidden_states == federation::StateKeeping::keep;
-  return (keeps_states || config.adapter.is_activated()) && follows_answer_recipe(config);
+  return (keeps_states || federation::Parts{config}.last_stage().skips_inputs) &&
+         follows_answer_recipe(config);
 }
 
 bool takes_frozen_factor(const federation::FederationConfig& config) {

@@ -1,16 +1,12 @@
 #pragma once
-// Decides where recipe 5 uses adapter.frozen_factor, and where it takes more steps.
+// Decides where the recipe uses adapter.frozen_factor, and where it takes more steps.
 
 #include "app/settings/document.hpp"
 #include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::app {
 
-inline constexpr std::uint32_t answer_recipe = 5;
-/// This version gives the task generation a sentence selector, and more steps for more patients.
-inline constexpr std::uint32_t generation_recipe = 6;
-
-/// Returns whether that recipe has rules for a decoder with this task.
+/// Returns whether the recipe has rules for a decoder with this task.
 bool has_answer_rules(const task::TaskConfig& task);
 
 /// Returns whether it applies to this run, which must be private.

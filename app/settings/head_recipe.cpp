@@ -94,17 +94,15 @@ class HeadRecipe : OpenSettings {
   }
 
   void choose_tagging() {
-    const bool is_of_start =
-        std::ranges::count(config_.derived, "task.tagging", &federation::DerivedSetting::key) > 0;
-    if (config_.training.recipe < 3 || !has_tags() || is_of_start) return;
+    // Without a recipe, a head from other software continues to tag words.
+    const bool may_be_foreign = config_.training.recipe == 0 && !config_.adapter.start.empty();
+    if (!has_tags() || is_derived("task.tagging") || may_be_foreign) return;
     set("task.tagging", config_.task.tagging, task::Tagging::mentions,
         "whole mentions are learned better than the tags of single words");
   }
 
-  /// Returns by which factor the whole study has less noise than one hospital. Version 2 ignores
-  /// it.
+  /// Returns by which factor the whole study has less noise than one hospital.
   double study_gain() const {
-    if (config_.training.recipe < 3) return 1;
     const auto hospitals = static_cast<double>(config_.hospitals.size());
     return config_.shares_noise() ? hospitals : std::sqrt(hospitals);
   }

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <vector>
 
+#include "app/settings/former_settings.hpp"
 #include "app/settings/recipe.hpp"
 #include "app/settings/section_reader.hpp"
 #include "app/settings/sections.hpp"
 #include "app/settings/setting_effects.hpp"
+#include "federation/common/stored_settings.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -37,10 +39,8 @@ Status read_secagg(const Document& document, federation::SecAggConfig& secagg) {
   return read_section(document, "secagg", rows);
 }
 
-}  // namespace
-
-Result<federation::FederationConfig> read_config(const Document& document,
-                                                 const Elsewhere& elsewhere) {
+Result<federation::FederationConfig> read_sections(const Document& document,
+                                                   const Elsewhere& elsewhere) {
   HIPPOCRYPT_TRY_VOID(check_federation_sections(document));
   federation::FederationConfig config;
   HIPPOCRYPT_TRY_VOID(read_section(document, "run", settings_of(config.run)));
@@ -60,17 +60,37 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
   HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
+  return config;
+}
+
+/// A run's stored values replace the results of each pass, so that the next pass builds on them.
+Status derive_open_settings(const Document& document, const Elsewhere& elsewhere,
+                            federation::FederationConfig& config) {
+  convert_former_recipe(document, config);
   derive_run_without_noise(config);
   if (!elsewhere.start_adapter) continue_task_of_start(document, config);
-  HIPPOCRYPT_TRY_VOID(apply_recipe(document, config));
-  HIPPOCRYPT_TRY_VOID(derive_shared_noise(document, config));
-  if (!elsewhere.start_adapter) HIPPOCRYPT_TRY_VOID(derive_from_start(document, config));
-  HIPPOCRYPT_TRY_VOID(derive_from_task(document, config));
-  HIPPOCRYPT_TRY_VOID(derive_settings(document, config));
+  for (const auto pass :
+       {apply_recipe, derive_shared_noise, derive_from_start, derive_from_task, derive_settings}) {
+    if (pass == derive_from_start && elsewhere.start_adapter) continue;
+    HIPPOCRYPT_TRY_VOID(pass(document, config));
+    // A count must first see the training run that it prepares, which it has not stored.
+    if (!config.evaluation.counts_patients()) restore_settings(elsewhere.begun, config);
+  }
   HIPPOCRYPT_TRY_VOID(derive_evaluation(document, config));
+  restore_settings(elsewhere.begun, config);
+  return {};
+}
+
+}  // namespace
+
+Result<federation::FederationConfig> read_config(const Document& document,
+                                                 const Elsewhere& elsewhere) {
+  HIPPOCRYPT_TRY_VOID(check_no_retired_settings(document));
+  HIPPOCRYPT_TRY(auto config, read_sections(document, elsewhere));
+  HIPPOCRYPT_TRY_VOID(derive_open_settings(document, elsewhere, config));
   HIPPOCRYPT_TRY_VOID(check_together(document, config));
   fit_learning_rate(config, config.hospitals.size());
-  config.warnings = effect_warnings(document, config);
+  config.warnings.append_range(effect_warnings(document, config));
   // It comes last, because no derived setting may depend on one hospital's engine.
   HIPPOCRYPT_TRY(config.encryption.engine, read_engine(document));
   return config;
@@ -89,7 +109,8 @@ Result<federation::FederationConfig> load_federation(const std::filesystem::path
 }
 
 Result<federation::FederationConfig> read_federation(const Document& document,
-                                                     federation::PartyRole role) {
+                                                     federation::PartyRole role,
+                                                     std::span<const federation::Setting> begun) {
   if (document.find("group") != nullptr) {
     return document.problem("group",
                             "only a simulation can partition notes among hospitals; list each in "
@@ -105,7 +126,8 @@ Result<federation::FederationConfig> read_federation(const Document& document,
   }
   return read_config(document, {.all_notes = true,
                                 .strategy = role != federation::PartyRole::aggregator,
-                                .start_adapter = role == federation::PartyRole::server});
+                                .start_adapter = role == federation::PartyRole::server,
+                                .begun = begun});
 }
 
 }  // namespace hippocrypt::app

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "federation/common/federation_config.hpp"
+#include "federation/common/run_settings.hpp"
 #include "federation/common/site_config.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -20,6 +20,8 @@ struct Elsewhere {
   std::vector<std::string> notes_of = {};  ///< hospitals that have a note source
   bool strategy = false;                   ///< its code is needed by the aggregator only
   bool start_adapter = false;              ///< a blind server must not get it
+  /// A run has stored these settings, and they replace what is derived today.
+  std::span<const federation::Setting> begun = {};
 };
 
 /// Reads `path`, lays the overrides over it in their order and checks the whole. An override is
@@ -43,7 +45,8 @@ Result<federation::FederationConfig> load_federation(
     const std::filesystem::path& path,
     federation::PartyRole role = federation::PartyRole::aggregator);
 /// Does the same for a file that has been parsed.
-Result<federation::FederationConfig> read_federation(const Document& document,
-                                                     federation::PartyRole role);
+Result<federation::FederationConfig> read_federation(
+    const Document& document, federation::PartyRole role,
+    std::span<const federation::Setting> begun = {});
 
 }  // namespace hippocrypt::app

@@ -85,21 +85,9 @@ std::vector<std::string> measure_matrix_scales(const std::string& model, double 
   return federation::matrix_scale_entries(scales);
 }
 
-bool has_uneven_matrices(const std::string& model) {
-  const std::optional<double> scale = measure_weight_scale(model);
-  if (!scale) return false;
-  // The mean squared spread is about 1.6 in the models that version 1 was tuned on.
-  constexpr double most_squared_spread = 2.5;
-  double excess = 0;
-  for (const model::MatrixSize& size : model::measure_matrices(model))
-    excess += std::pow(spread_of(size.rms / *scale), 2) - most_squared_spread;
-  return excess > 0;
-}
-
 void settle_model_scales(federation::FederationConfig& config) {
   federation::ModelSource& source = config.model;
-  const bool is_same_model = settle_weight_scale(config);
-  if (config.training.recipe < 2 || (is_same_model && matrix_scales_fit(source))) return;
+  if (settle_weight_scale(config) && matrix_scales_fit(source)) return;
   source.matrix_scales = measure_matrix_scales(source.path.string(), source.weight_scale);
   if (source.matrix_scales.empty()) return;
   config.derived.push_back({"model.matrix_scales",

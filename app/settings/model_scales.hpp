@@ -17,11 +17,8 @@ std::optional<double> measure_weight_scale(const std::string& model);
 /// Returns the entries of model.matrix_scales for a model with this weight_scale.
 std::vector<std::string> measure_matrix_scales(const std::string& model, double weight_scale);
 
-/// Returns whether the model's matrices differ so much in size that no one step size trains it.
-bool has_uneven_matrices(const std::string& model);
-
 /// Keeps the file's values if they fit the model, so that all parties have the same, and measures
-/// them otherwise. Only recipe 2 has matrix_scales.
+/// them otherwise.
 void settle_model_scales(federation::FederationConfig& config);
 
 }  // namespace hippocrypt::app

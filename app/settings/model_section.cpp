@@ -2,6 +2,7 @@
 #include <system_error>
 #include <utility>
 
+#include "app/settings/recipe.hpp"
 #include "app/settings/section_reader.hpp"
 #include "app/settings/sections.hpp"
 #include "app/settings/suggest.hpp"
@@ -164,6 +165,9 @@ Result<federation::TrainingConfig> read_training(const Document& document) {
   federation::TrainingConfig config;
   SectionReader reader{document, "training"};
   reader.read(settings_of(config));
+  if (reader.has("effort") && !reader.has("recipe")) config.recipe = recipe_number;
+  if (reader.has("effort") && config.recipe == 0)
+    reader.complain("effort", "has no effect with training.recipe = 0; leave one of the two out");
   check_optimizer(reader, config);
   check_schedule(reader, config);
   HIPPOCRYPT_TRY_VOID(reader.finish());

@@ -6,6 +6,7 @@
 #include "app/settings/open_settings.hpp"
 #include "app/settings/recipe.hpp"
 #include "base/text_table.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/head_traits.hpp"
 #include "task/config/name_layout.hpp"
@@ -24,10 +25,6 @@ constexpr double own_model_step = 6;
 /// The larger the encoder's share, the smaller the steps that do best on development splits.
 constexpr double encoder_curvature = 1.3;
 
-bool is_derived_setting(const federation::FederationConfig& config, const char* key) {
-  return std::ranges::count(config.derived, key, &federation::DerivedSetting::key) > 0;
-}
-
 class NameRecipe : OpenSettings {
  public:
   using OpenSettings::OpenSettings;
@@ -35,18 +32,19 @@ class NameRecipe : OpenSettings {
   void choose() {
     task::TaskConfig& task = config_.task;
     task.uses_encoder = task.labels.empty() || config_.model.path != model::no_encoder;
-    if (!task.uses_encoder && (is_open("encryption.oracle") && is_open("encryption.backend"))) {
+    if (!task.uses_encoder) {
       set("encryption.oracle", config_.encryption.oracle, federation::OracleKind::plain_int8,
           "without an encoder, a blind server has nothing to compute");
     }
-    if (task.labels.empty() || is_derived_setting(config_, "task.matching")) return;
-    if (config_.training.recipe >= 4 || !task.uses_encoder)
-      set("task.matching", task.matching, 1U, "labels are learned from their names");
+    if (task.labels.empty() || is_derived("task.matching")) return;
+    if (config_.training.recipe > 0 || !task.uses_encoder)
+      set("task.matching", task.matching, task::newest_matching,
+          "labels are learned from their names");
   }
 
   void apply() {
     federation::RunConfig& run = config_.run;
-    const bool has_words_of_start = is_derived_setting(config_, "task.selected_words");
+    const bool has_words_of_start = is_derived("task.selected_words");
     const bool pays = selection_pays();
     if (!has_words_of_start) {
       set("task.selected_words", config_.task.selected_words, pays,
@@ -126,7 +124,7 @@ std::string name_advice(const federation::FederationConfig& config) {
   const std::size_t of_fields = names_of_fields(config.task).size() - config.task.fields.size();
   return fmt::format(
       "The run trains a head on {}{}.\n{}", word_list(features, "and"),
-      config.trains_lora() ? ", and then LoRA" : "",
+      federation::Parts{config}.model_stage() ? ", and then LoRA" : "",
       config.task.names->size() == of_fields
           ? "Where notes word a label otherwise than its value, --names helps most.\n"
           : "");
@@ -142,30 +140,31 @@ Status check_model_is_named(const std::string& model, const task::TaskConfig& ta
 
 Status check_name_features(const Document& document, const federation::FederationConfig& config) {
   const task::TaskConfig& task = config.task;
+  const federation::Parts parts{config};
   if (config.model.path == model::no_encoder) {
     if (!task.matches_names()) {
       return document.problem("model.path",
                               "\"none\" is only for a classification that trains a head with name "
                               "features; name an encoder");
     }
-    if (config.trains_lora()) {
+    if (parts.model_stage()) {
       return document.problem_at_first(
           {"head.rounds", "run.rounds"},
           "the model \"none\" has no LoRA to train; make head.rounds equal to run.rounds");
     }
     if (config.encryption.uses_server()) {
-      return document.problem_at_first(
-          {"encryption.oracle", "encryption.backend"},
+      return document.problem(
+          "encryption.oracle",
           "a blind server has nothing to compute for the model \"none\"; choose plain-int8");
     }
   }
-  if (task.matches_names() && !config.has_head())
+  if (task.matches_names() && parts.readout().generates)
     return document.problem("task.matching",
                             "needs an encoder or \"none\" as model.path; leave it out");
   if (!task.matches_names() && (task.selected_words || !task.names->empty())) {
-    return document.problem_at_first(
-        {"task.names", "task.selected_words"},
-        "needs a head with name features; set training.recipe = 4, and start from no older head");
+    return document.problem_at_first({"task.names", "task.selected_words"},
+                                     "needs a head with name features; set task.matching = 2, and "
+                                     "start from no head without them");
   }
   if (!task.reads_context() && names_of_fields(task).size() > task.fields.size())
     return document.problem(

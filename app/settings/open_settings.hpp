@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "app/settings/document.hpp"
@@ -24,6 +25,10 @@ class OpenSettings {
 
  protected:
   bool is_open(const char* key) const { return document_.find(key) == nullptr; }
+  /// Returns whether an earlier rule, such as one for adapter.start, has decided the setting.
+  bool is_derived(const char* key) const {
+    return std::ranges::contains(config_.derived, key, &federation::DerivedSetting::key);
+  }
 
   template <class Value>
   void set(const char* key, Value& setting, Value value, std::string reason) {

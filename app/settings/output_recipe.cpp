@@ -59,7 +59,7 @@ class OutputRecipe : OpenSettings {
   using OpenSettings::OpenSettings;
 
   void apply() {
-    if (is_default()) {
+    if (!is_derived("head.output_tokens") && is_default()) {
       set("head.output_tokens", config_.head.output_tokens, usual_output_tokens,
           "with so many patients, an output adapter learns more than private LoRA");
     }
@@ -77,8 +77,7 @@ class OutputRecipe : OpenSettings {
 
  private:
   bool is_default() const {
-    if (config_.training.recipe < output_adapter_recipe || !config_.task.writes_answers())
-      return false;
+    if (config_.training.recipe == 0 || !config_.task.writes_answers()) return false;
     if (obstacle_to_output(config_) != nullptr || !federation::is_private(config_.privacy))
       return false;
     if (!is_open("head.rounds") || !is_open("head.learning_rate")) return true;

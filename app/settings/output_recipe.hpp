@@ -1,12 +1,10 @@
 #pragma once
-// The rules of a decoder's output adapter, which recipe 7 trains in place of LoRA.
+// The rules of a decoder's output adapter, which the recipe trains in place of LoRA.
 
 #include "app/settings/document.hpp"
 #include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::app {
-
-inline constexpr std::uint32_t output_adapter_recipe = 7;
 
 /// Decides whether the run trains an output adapter, and if so fills in its rounds and its batch.
 void apply_output_recipe(const Document& document, federation::FederationConfig& config);

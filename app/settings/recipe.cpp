@@ -13,11 +13,10 @@
 #include "app/settings/open_settings.hpp"
 #include "app/settings/output_recipe.hpp"
 #include "app/settings/validation_recipe.hpp"
-#include "federation/aggregator/strategies/strategy_table.hpp"
+#include "federation/common/stored_settings.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/lora/lora_config.hpp"
 #include "task/config/head_outputs.hpp"
-#include "task/notes/words.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -32,8 +31,8 @@ struct EffortRule {
   std::uint32_t rounds;
   double batch;         ///< patients in a step
   double most_epochs;   ///< at a small hospital, whose batches are then smaller
-  double least_epochs;  ///< at a large hospital, which then takes more rounds with recipe 6
-  double least_noiseless_epochs;  ///< with recipe 8
+  double least_epochs;  ///< at a large hospital, which then takes more rounds
+  double least_noiseless_epochs;
 };
 constexpr std::array effort_rules{EffortRule{16, 64, 2, 0, 1}, EffortRule{24, 125, 6, 1, 2},
                                   EffortRule{40, 200, 16, 3, 4}};
@@ -87,7 +86,7 @@ class DecoderRecipe : OpenSettings {
  private:
   void with_noise() {
     const task::RecipeValues& values = type_of(config_.task).recipe;
-    if (config_.training.recipe >= answer_recipe && values.weighs_answers) {
+    if (values.weighs_answers) {
       set("training.full_weight_loss", config_.training.full_weight_loss, full_weight_loss,
           "a frequent answer counts less once it is learned");
     }
@@ -98,7 +97,7 @@ class DecoderRecipe : OpenSettings {
       effort_.rounds *= 2;
       batch_ /= 2;
     }
-    if (config_.training.recipe >= generation_recipe && type_of(config_.task).has_free_answers) {
+    if (type_of(config_.task).has_free_answers) {
       reach_more_patients();
       if (!config_.dp_forward) {
         set("adapter.sentence_selector", config_.adapter.sentence_selector, true,
@@ -119,7 +118,7 @@ class DecoderRecipe : OpenSettings {
   void without_noise() {
     const double batch = std::min(noiseless_batch, patients_);
     const double for_epochs = effort_.least_noiseless_epochs * patients_ / effort_.rounds;
-    const bool counts_epochs = config_.training.recipe >= epoch_recipe && for_epochs > batch_;
+    const bool counts_epochs = for_epochs > batch_;
     take_steps(static_cast<std::uint32_t>(std::ceil((counts_epochs ? for_epochs : batch_) / batch)),
                counts_epochs ? "the effort's epochs over all notes"
                              : "as much computing as with noise, in smaller steps");
@@ -154,7 +153,7 @@ class LoraRecipe : OpenSettings {
       set("training.final_learning_rate", config_.training.final_learning_rate, 0.1,
           "the last step is paid for, so it still counts");
     }
-    if (fits_rate() || config_.training.recipe >= 2) settle_model_scales(config_);
+    settle_model_scales(config_);
     if (fits_rate()) fit_later(learning_rate_key);
   }
 
@@ -209,35 +208,6 @@ class LoraRecipe : OpenSettings {
         static_cast<std::uint32_t>(std::min(most, config_.lora_steps() / 4)), reason);
   }
 };
-
-/// A file with only training.effort was written for version 1, unless that cannot train its model.
-/// With model.weight_scale the weights must not decide, since some party may lack them.
-Status choose_version(const Document& document, bool has_head, FederationConfig& config) {
-  std::uint32_t& version = config.training.recipe;
-  const auto take_second = [&](const char* reason) {
-    version = 2;
-    config.derived.push_back({"training.recipe", "2", reason});
-  };
-  const bool is_open = document.find("training.recipe") == nullptr;
-  if (document.find("training.effort") != nullptr && version == 0) {
-    if (!is_open) {
-      return document.problem("training.effort",
-                              "has no effect with training.recipe = 0; leave one of the two out");
-    }
-    version = 1;
-  }
-  if (version != 1) return {};
-  // Only such a file needs the weights at every party, so that all choose the same version.
-  const bool measures_weights =
-      federation::is_private(config.privacy) && config.adapter.mode == AdapterMode::ffa &&
-      document.find(learning_rate_key) == nullptr && document.find("model.weight_scale") == nullptr;
-  if (has_head) {
-    take_second("version 1 has no rules for encoders");
-  } else if (is_open && measures_weights && has_uneven_matrices(config.model.path.string())) {
-    take_second("the model's matrices differ too much in size for version 1");
-  }
-  return {};
-}
 
 struct AdapterSize {
   double factors = 0;  ///< rank times adapted matrices
@@ -303,22 +273,11 @@ void settle_sampled_notes(FederationConfig& config) {
       {"training.notes", "0", "with noise or an encoder, a batch samples whole patients"});
 }
 
-void follow_flower(const Document& document, FederationConfig& config) {
-  federation::AggregationConfig& aggregation = config.aggregation;
-  if (aggregation.strategy == federation::StrategyKind::registered ||
-      !notes::has_word(strategy_row(aggregation.strategy).keys, "variant") ||
-      document.find("aggregation.variant") != nullptr)
-    return;
-  aggregation.variant = federation::AdaptiveVariant::flower;
-  config.derived.push_back({"aggregation.variant", "flower", "results then compare with Flower's"});
-}
-
 Status apply_rules(const Document& document, FederationConfig& config) {
   const auto shape = model::open_config(config.model.path.string());
   const bool has_head = shape && (*shape)->is_encoder() && task::takes_head(config.task);
-  HIPPOCRYPT_TRY_VOID(choose_version(document, has_head, config));
-  const std::uint32_t version = config.training.recipe;
-  if (version > 0 && config.privacy.patients == 0) {
+  const bool has_recipe = config.training.recipe > 0;
+  if (has_recipe && config.privacy.patients == 0) {
     return document.problem_at_first(
         {"training.recipe", "training.effort"},
         "the recipe derives the batch size from privacy.patients; set that to an upper bound on "
@@ -329,13 +288,14 @@ Status apply_rules(const Document& document, FederationConfig& config) {
     apply_head_recipe(document, *shape, config);
   } else {
     apply_output_recipe(document, config);
-    if (version > 0 && config.trains_lora()) DecoderRecipe{document, config}.apply();
+    if (has_recipe && config.trains_lora()) DecoderRecipe{document, config}.apply();
   }
-  if (version < 2 || !config.trains_lora()) config.model.matrix_scales.clear();
-  if (version > 0 && config.trains_lora()) LoraRecipe{document, config}.apply();
-  if (version < epoch_recipe) return {};
-  if (!has_head) apply_validation_recipe(document, config);
-  follow_flower(document, config);
+  if (has_recipe && config.trains_lora()) {
+    LoraRecipe{document, config}.apply();
+  } else {
+    config.model.matrix_scales.clear();
+  }
+  if (has_recipe && !has_head) apply_validation_recipe(document, config);
   return {};
 }
 
@@ -371,6 +331,7 @@ void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {
   const std::string reason =
       fmt::format("fits the noise of {} hospital{}", hospitals, hospitals == 1 ? "" : "s");
   for (federation::DerivedSetting& row : config.derived) {
+    if (row.reason == federation::restored_reason) continue;
     const auto fit = [&](double& rate, double value, const char* further_reasons) {
       rate = with_digits(value, 2);
       row.value = fmt::format("{}", rate);

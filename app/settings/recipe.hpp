@@ -1,7 +1,7 @@
 #pragma once
 // The training recipe: steps, batch size, adapter and learning rate from public constants. Parties
-// compare the results, so nothing here may depend on notes or on the machine. The rules of a
-// released version never change. app/settings/README.md has the experiments behind them.
+// compare the results, so nothing here may depend on notes or on the machine. A run stores
+// them, so the rules may change. app/settings/README.md has the experiments behind them.
 
 #include <cstddef>
 
@@ -10,10 +10,8 @@
 
 namespace hippocrypt::app {
 
-/// The version that gives a head for labels its name features.
-inline constexpr std::uint32_t name_feature_recipe = 4;
-/// The version that trains a decoder without noise for whole epochs, and keeps its best model.
-inline constexpr std::uint32_t epoch_recipe = 8;
+/// training.recipe has this value in a run that uses the recipe, and is 0 otherwise.
+inline constexpr std::uint32_t recipe_number = 8;
 
 /// Fills in what the file leaves open, except for the learning rate, which needs the noise. A file
 /// without a recipe gets only an encoder's head. Errors: invalid_config (privacy.patients is

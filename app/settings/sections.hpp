@@ -37,7 +37,7 @@ Status check_head(const Document& document, const federation::FederationConfig& 
 Result<federation::AdapterConfig> read_adapter(const Document& document,
                                                const federation::ModelSource& source);
 Result<federation::EngineConfig> read_engine(const Document& document);
-/// From recipe 3 on, gives the task the tagging and the further kinds of adapter.start.
+/// Gives the task the rules, the prompt and the further kinds of adapter.start.
 void continue_task_of_start(const Document& document, federation::FederationConfig& config);
 /// Finds and reads adapter.start, and fits the rank and the answer format to it.
 Status derive_from_start(const Document& document, federation::FederationConfig& config);

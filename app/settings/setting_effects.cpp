@@ -8,6 +8,7 @@
 #include "app/settings/recipe.hpp"
 #include "base/text.hpp"
 #include "base/text_table.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/training_size.hpp"
 
 namespace hippocrypt::app {
@@ -32,12 +33,14 @@ class EffectCheck {
   std::vector<Notice> run() {
     ignored_by_rounds();
     ignored_by_privacy();
-    ignored_by_optimizer();
+    const federation::Stage last = federation::Parts{config_}.last_stage();
+    if (!last.passes_model()) ignored_by_stored_rows();
     check_batch_and_epochs();
-    if (config_.trains_lora()) check_lora_values();
-    if (is_written("head.learning_rate") && config_.head.learning_rate == 0 &&
-        !config_.trains_lora())
-      cannot_learn("head.learning_rate", "changes no weight; leave it out");
+    if (last.passes_model()) {
+      check_lora_values();
+    } else if (last.learning_rate == 0) {
+      cannot_learn(last.rate_key, "changes no weight; leave it out");
+    }
     return std::move(warnings_);
   }
 
@@ -105,12 +108,11 @@ class EffectCheck {
               "privacy.noise_multiplier and privacy.budget are given too; leave the noise "
               "multiplier out to derive it");
     }
-    if (config_.has_head())
+    if (!federation::Parts{config_}.readout().generates)
       ignored("training.notes", "the batches of an encoder sample whole patients");
   }
 
-  void ignored_by_optimizer() {
-    if (config_.trains_lora()) return;
+  void ignored_by_stored_rows() {
     ignored(
         "training.warmup_steps training.final_learning_rate training.beta1 training.beta2 "
         "training.epsilon training.momentum training.weight_decay training.full_weight_loss",

@@ -9,6 +9,7 @@
 #include "app/settings/reference.hpp"
 #include "app/settings/section_reader.hpp"
 #include "app/settings/suggest.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -93,7 +94,7 @@ federation::SettingRows rows_in(federation::FederationConfig& config, const KeyP
   if (name == "run") return settings_of(config.run);
   if (name == "model") return settings_of(config.model);
   if (name == "task" && config.task.is_declared()) return federation::settings_of(config.task);
-  if (name == "head" && config.uses_features()) return settings_of(config.head);
+  if (name == "head" && federation::Parts{config}.stored_rows()) return settings_of(config.head);
   if (name == "adapter") return settings_of(config.adapter);
   if (name == "training") return settings_of(config.training);
   if (name == "privacy") return settings_of(config.privacy);

@@ -68,7 +68,7 @@ class SharedNoiseSettings : OpenSettings {
     const std::uint32_t neighbours =
         std::max(32U, federation::secagg::fewest_neighbours(
                           hospitals, config_.secagg.min_contributors, config_.secagg.colluders));
-    if (config_.training.recipe >= 3 && neighbours + 1 < hospitals) {
+    if (config_.training.recipe > 0 && neighbours + 1 < hospitals) {
       set("secagg.neighbours", config_.secagg.neighbours, neighbours,
           "their masks connect all honest hospitals of a sum");
     }

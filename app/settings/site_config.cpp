@@ -172,7 +172,8 @@ Result<SiteFile> load_site_of(PartyRole role, const std::filesystem::path& path,
                                          "= \"" + to_string(role) + "\""};
 }
 
-Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
+Result<federation::FederationConfig> load_federation_of(
+    const SiteFile& site, std::span<const federation::Setting> begun) {
   if (site.federation.empty()) {
     return Error{Errc::invalid_config,
                  "the site file of " + site.name + " belongs to no study; give it to " +
@@ -180,7 +181,7 @@ Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
                                                      : "`hippocrypt train` with --server")};
   }
   HIPPOCRYPT_TRY(const Document shared, Document::load(site.federation, site.federation_overrides));
-  HIPPOCRYPT_TRY(auto config, read_federation(shared, site.role));
+  HIPPOCRYPT_TRY(auto config, read_federation(shared, site.role, begun));
   if (site.role != PartyRole::hospital) return config;
   return with_own_hospital(std::move(config), site);
 }

@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "federation/common/federation_config.hpp"
+#include "federation/common/run_settings.hpp"
 #include "federation/common/site_config.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -34,8 +34,9 @@ Result<federation::SiteFile> load_site_of(federation::PartyRole role,
 
 /// The federation's file as the party needs it: a hospital's notes and budget come from its own
 /// file. Errors: those of load_config, invalid_config (a hospital that the federation does not
-/// list).
-Result<federation::FederationConfig> load_federation_of(const federation::SiteFile& site);
+/// list). `begun` is that of Elsewhere.
+Result<federation::FederationConfig> load_federation_of(
+    const federation::SiteFile& site, std::span<const federation::Setting> begun = {});
 
 /// Reads a hospital's file for its blind servers. Errors: those of load_site_of, invalid_config (it
 /// names none).

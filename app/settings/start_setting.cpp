@@ -10,11 +10,12 @@
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/common/kept_start.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
-#include "task/config/head_traits.hpp"
+#include "task/config/head_outputs.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/prompt_examples.hpp"
@@ -39,7 +40,8 @@ void replace_derived(FederationConfig& config, federation::DerivedSetting settin
 /// A head reads the layer that it was trained on.
 Status fit_head_layer(const Document& document, const model::HeadShape& start,
                       FederationConfig& config) {
-  if (!config.has_head() || start.layer == 0 || start.layer == config.head.layer) return {};
+  if (!task::takes_head(config.task) || start.layer == 0 || start.layer == config.head.layer)
+    return {};
   if (document.find("head.layer") != nullptr) {
     return document.problem(
         "head.layer",
@@ -61,7 +63,7 @@ Status fit_shape(const Document& document, const model::LoraAdapter& start,
   if (adapter.mode == federation::AdapterMode::fed_sb) {
     return document.problem("adapter.mode", "cannot be used with adapter.start; use ffa or lora");
   }
-  if (start.shapes().empty() || !config.trains_lora()) return {};
+  if (start.shapes().empty() || !federation::Parts{config}.model_stage()) return {};
   const std::size_t rank = start.config().rank();
   if (rank > adapter.rank) {
     if (document.find("adapter.rank") != nullptr) {
@@ -108,7 +110,7 @@ void keep_start_of_internal_run(const task::TaskConfig& learned, FederationConfi
   if (!config.privacy.is_internal || config.training.recipe == 0 ||
       !model::is_encoder(config.model.path.string()))
     return;
-  if (learned.type != config.task.type || head_traits(learned).recipe > 3) return;
+  if (learned.type != config.task.type || learned.matches_names()) return;
   const std::vector<std::string> known = task::task_values(learned);
   for (const std::string& value : task::task_values(config.task)) {
     if (std::ranges::count(known, value) == 0) return;
@@ -129,10 +131,9 @@ void continue_labels_of_start(const Document& document, const task::TaskConfig& 
   if (learned.labels.empty() || task.labels.empty() ||
       !model::is_encoder(config.model.path.string()))
     return;
-  if (std::max(head_traits(learned).recipe, config.training.recipe) < 4) return;
   task.matching = learned.matching;
-  config.derived.push_back(
-      {"task.matching", std::to_string(task.matching), "that of adapter.start"});
+  replace_derived(config,
+                  {"task.matching", std::to_string(task.matching), "that of adapter.start"});
   if (learned.selected_words && (task.selected_words || !document.find("task.selected_words"))) {
     task.selected_words = true;
     config.derived.push_back({"task.selected_words", "true", "those of adapter.start are kept"});
@@ -222,8 +223,7 @@ void continue_task_of_start(const Document& document, FederationConfig& config) 
   task::TaskConfig& task = config.task;
   if (!type_of(task).has_key("tagging") || !type_of(learned).has_key("tagging")) return;
   if (!model::is_encoder(config.model.path.string())) return;
-  const bool is_third = config.training.recipe >= 3;
-  if (document.find("task.tagging") == nullptr && (is_third || learned.tagging != task.tagging)) {
+  if (document.find("task.tagging") == nullptr) {
     task.tagging = learned.tagging;
     config.derived.push_back({"task.tagging", to_string(task.tagging), "that of adapter.start"});
   }
@@ -232,8 +232,8 @@ void continue_task_of_start(const Document& document, FederationConfig& config) 
     config.derived.push_back(
         {"task.structure", std::to_string(task.structure), "that of adapter.start"});
   }
-  if (task.kinds.empty()) return;
-  if (!is_third || config.evaluation.only || config.evaluation.counts_patients()) return;
+  if (task.kinds.empty() || config.training.recipe == 0) return;
+  if (config.evaluation.only || config.evaluation.counts_patients()) return;
   const std::vector<std::string> listed = task::task_values(task);
   for (const std::string& kind : learned.kinds) {
     const bool fits = task.assertions.empty() || task::assertions_of_kind(kind) == 0;
@@ -278,8 +278,8 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
     config.task.answer = learned.answer;
     replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});
   }
-  if (config.has_head() && type_of(learned).has_key("tagging") &&
-      type_of(config.task).has_key("tagging") && learned.tagging != config.task.tagging) {
+  if (type_of(learned).has_key("tagging") && type_of(config.task).has_key("tagging") &&
+      learned.tagging != config.task.tagging) {
     return document.problem(
         "task.tagging",
         "differs from that of adapter.start, whose head would be lost; leave it out");

@@ -12,6 +12,7 @@
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "federation/adapter/run_shape.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/answer_lengths.hpp"
@@ -85,10 +86,14 @@ void check_task_template(SectionReader& reader, std::string_view text) {
   check_prompt_text(reader, "template", text);
 }
 
+bool generates_answers(const federation::FederationConfig& config) {
+  return federation::Parts{config}.readout().generates;
+}
+
 /// Estimates the tokens of a sequence besides its window and the facts quoted from it. Two bytes
 /// count as a token, which errs on the long side; training halves a window that still does not fit.
 std::size_t tokens_beside_window(const federation::FederationConfig& config) {
-  if (config.has_head()) return 2;  // A special token stands at each end.
+  if (!generates_answers(config)) return 2;  // A special token stands at each end.
   const task::TaskConfig& task = config.task;
   const auto tokens = [](std::size_t bytes) { return (bytes + 1) / 2; };
   const std::size_t prompt = tokens(task::template_of(task).size() - task::text_placeholder.size());
@@ -132,7 +137,7 @@ void derive_window(federation::FederationConfig& config, const SequenceLimit& li
   const auto fitting = [&](std::size_t tokens) {
     return std::max(tokens / 4, (tokens - std::min(tokens, beside)) / copies);
   };
-  std::size_t window = config.has_head() ? head_window : type_of(task).lengths.window;
+  std::size_t window = generates_answers(config) ? type_of(task).lengths.window : head_window;
   std::string reason = fmt::format("the default for {}", task.type);
   if (window == 0) {
     window = fitting(config.training.max_note_tokens);
@@ -179,8 +184,7 @@ Status derive_for_answers(const Document& document, const SequenceLimit& limit,
 /// Refuses the settings that only an encoder's head can learn.
 Status check_needs_encoder(const Document& document, const federation::FederationConfig& config) {
   const task::TaskConfig& task = config.task;
-  const bool generates = !config.has_head();
-  if (generates && !(task.assertions.empty() && task.fields.empty())) {
+  if (generates_answers(config) && !(task.assertions.empty() && task.fields.empty())) {
     const auto shape = model::open_config(config.model.path.string());
     if (!shape) return document.problem("model.path", shape.error().detail);
     if (!task.fields.empty()) {
@@ -194,18 +198,19 @@ Status check_needs_encoder(const Document& document, const federation::Federatio
                             "extraction task, as kinds such as \"absent_finding\"");
   }
   if (!task.links.empty() && task.tagging != task::Tagging::mentions) {
-    return document.problem("task.links",
-                            "needs an encoder as model.path, with training.recipe = 3; with other "
-                            "models, `hippocrypt extract --link` takes the nearest mention");
+    return document.problem(
+        "task.links",
+        "needs an encoder as model.path, with task.tagging = \"mentions\"; with other "
+        "models, `hippocrypt extract --link` takes the nearest mention");
   }
-  if (!generates && task.has_examples())
+  if (!generates_answers(config) && task.has_examples())
     return document.problem(
         "task.example_inputs",
         "needs a decoder as model.path, because an encoder has no prompt; leave the examples out");
   if (!task.terms->empty() && task.tagging != task::Tagging::mentions)
     return document.problem("task.terms",
-                            "needs an encoder as model.path, with training.recipe = 3 or later");
-  if (generates && task.tagging != task::Tagging::words)
+                            "needs an encoder as model.path, with task.tagging = \"mentions\"");
+  if (generates_answers(config) && task.tagging != task::Tagging::words)
     return document.problem("task.tagging", "needs an encoder as model.path; leave it out");
   return {};
 }
@@ -258,7 +263,10 @@ Result<task::TaskConfig> read_task(const Document& document) {
   if (has_columns && reader.has("input"))
     reader.complain("template", "must hold {text} beside task.input, which names the columns");
   if (has_columns) split_template(task);
-  if (!task.input.empty() && !reader.has("reading")) task.reading = 2;
+  // The defaults of TaskConfig are what a stored record means by leaving a version out.
+  if (task.writes_answers() && !reader.has("reading")) task.reading = task::newest_reading;
+  if (type.has_key("structure") && !reader.has("structure"))
+    task.structure = task::newest_structure;
   if (const auto [key, cause] = reading_fault(task); key != nullptr) reader.complain(key, cause);
   if (reader.has("template"))
     check_task_template(reader, has_columns ? template_of(task) : task.prompt_template);
@@ -280,7 +288,7 @@ std::string annotated_fault(const federation::FederationConfig& config,
     return fmt::format("`annotated` lists none of the task's {} ({}); correct its names",
                        type_of(task).list.key, shown(word_list(own, "and"), 400));
   }
-  if (config.has_head() || config.evaluation.only) return {};
+  if (!generates_answers(config) || config.evaluation.only) return {};
   return "`annotated` needs an encoder as model.path, because a decoder learns its whole answer; "
          "choose an encoder, or annotate everything that the task lists";
 }
@@ -290,18 +298,18 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
   federation::TrainingConfig& training = config.training;
   for (auto& hospital : config.hospitals) read_for_training(task, hospital.note_fields);
   if (!task.is_declared()) return {};
-  // A file of `init` may be run with another recipe or model, which reads no structure.
+  // Only a head for whole mentions reads the structure.
   if (task.tagging != task::Tagging::mentions) config.task.structure = 1;
-  const bool generates = !config.has_head();
   HIPPOCRYPT_TRY_VOID(check_needs_encoder(document, config));
-  if (generates && type_of(task).has_answers && document.find("training.loss") == nullptr) {
+  if (generates_answers(config) && type_of(task).has_answers &&
+      document.find("training.loss") == nullptr) {
     training.loss = federation::LossTokens::completion;
     config.derived.push_back(
         {"training.loss", "completion", "only the task's answers are learned"});
   }
   const SequenceLimit limit = sequence_limit(document, config);
   // Each label's question and answer take three tokens or more.
-  if (generates && task.multi_label && 3 * task.labels.size() + 4 > limit.tokens) {
+  if (generates_answers(config) && task.multi_label && 3 * task.labels.size() + 4 > limit.tokens) {
     return document.problem(
         "task.labels",
         fmt::format("with multi_label, every label is asked in each sequence, and {} do not fit "
@@ -314,7 +322,7 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
                                    limit.source, limit.tokens));
   }
   if (task.writes_answers()) return derive_for_answers(document, limit, config);
-  const std::size_t copies = generates ? type_of(task).lengths.copies : 1;
+  const std::size_t copies = generates_answers(config) ? type_of(task).lengths.copies : 1;
   if (task.window == 0) derive_window(config, limit, copies);
   if (document.find("training.max_note_tokens") != nullptr) return {};
   const std::size_t needed =
@@ -322,7 +330,8 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
   const auto tokens = static_cast<std::uint32_t>(std::min(needed, limit.tokens));
   if (!type_of(task).has_answers && tokens == training.max_note_tokens) return {};
   training.max_note_tokens = tokens;
-  const char* fits = generates ? "fits a window with its prompt and answer" : "fits a window";
+  const char* fits =
+      generates_answers(config) ? "fits a window with its prompt and answer" : "fits a window";
   config.derived.push_back({"training.max_note_tokens", std::to_string(tokens),
                             needed > tokens ? "limited by " + limit.source : fits});
   return {};

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "app/settings/sections.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "model/lora/lora_config.hpp"
 
@@ -38,7 +39,7 @@ Status check_tiles(const Document& document, std::uint64_t tile_tokens,
 
 Status check_warmup(const Document& document, const federation::FederationConfig& config) {
   if (config.training.warmup_steps <= config.lora_steps()) return {};
-  if (config.uses_features()) {
+  if (federation::Parts{config}.stored_rows()) {
     return document.problem(
         "training.warmup_steps",
         fmt::format("is more than the {} steps that follow head.rounds; lower it",

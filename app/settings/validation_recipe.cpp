@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/settings/open_settings.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -17,9 +18,8 @@ class ValidationRecipe : OpenSettings {
 
   void apply() {
     if (config_.evaluation.only || config_.evaluation.counts_patients()) return;
-    // Clipping makes an output adapter overconfident, so its loss cannot choose a model.
     const bool may_choose = !is_private(config_.privacy) && !config_.evaluation.is_enabled() &&
-                            !config_.trains_output();
+                            federation::Parts{config_}.readout().loss_ranks_models;
     if (may_choose) return choose_by_loss();
     if (pads_evaluations()) return;
     set("simulation.evaluate_every", config_.simulation.evaluate_every, interval(),

@@ -2,6 +2,7 @@
 
 #include "app/planning/placement/choice.hpp"
 #include "app/preflight/site_preflight.hpp"
+#include "app/records/runs/begun_settings.hpp"
 #include "app/settings/site_config.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
@@ -20,7 +21,7 @@ struct PreflightFlags {
 Result<bool> run_preflight(const PreflightFlags& flags) {
   PreflightOptions options;
   HIPPOCRYPT_TRY(options.site, load_site(flags.site, flags.overrides));
-  HIPPOCRYPT_TRY(options.config, load_federation_of(options.site));
+  HIPPOCRYPT_TRY(options.config, config_of_site(options.site));
   options.reach_out = !flags.offline;
   Result<std::string> placed = std::string{};
   if (options.reach_out && options.site.role == federation::PartyRole::hospital) {

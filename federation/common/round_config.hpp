@@ -54,12 +54,6 @@ std::vector<StrategyKind> strategy_kinds();
 /// Returns the names that this process has given to hippocrypt::register_strategy.
 std::vector<std::string> registered_strategy_names();
 
-/// Says whose formulas the adaptive strategies follow.
-enum class AdaptiveVariant : std::uint8_t { original, flower };
-inline const char* to_string(AdaptiveVariant variant) {
-  return variant == AdaptiveVariant::flower ? "flower" : "original";
-}
-
 struct AggregationConfig {
   StrategyKind strategy = StrategyKind::fedavg;
   double learning_rate = 1;          ///< of the server
@@ -71,7 +65,6 @@ struct AggregationConfig {
   double trim = 0.2;                 ///< trimmed_mean: share cut off at either end
   std::uint32_t faulty = 1;          ///< krum: hostile hospitals that it withstands
   std::string registered_name = {};  ///< with StrategyKind::registered
-  AdaptiveVariant variant = AdaptiveVariant::original;  ///< fedadam, fedyogi, fedadagrad
 
   /// Returns the value of aggregation.strategy.
   std::string strategy_name() const {

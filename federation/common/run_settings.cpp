@@ -7,6 +7,7 @@
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "federation/common/message_codec.hpp"
+#include "federation/common/retired_settings.hpp"
 #include "federation/common/setting_spellings.hpp"
 #include "federation/common/settings/tables.hpp"
 
@@ -16,6 +17,7 @@ namespace {
 using settings::Use;
 
 constexpr const char* absent = "not set";
+constexpr const char* hash_opening = " (SHA-256 ";
 
 Error changed_setting(const Setting& began, const Setting& now) {
   if (now.key == notes_content_key || now.key == notes_windows_key) {
@@ -35,7 +37,7 @@ Error changed_setting(const Setting& began, const Setting& now) {
 void fit_into_message(std::string& value) {
   if (value.size() <= max_text_bytes) return;
   const Hash256 hash = sha256(raw_bytes(value));
-  value = fmt::format("{} (SHA-256 {})", shown(value, 200), to_hex(hash));
+  value = shown(value, 200) + hash_opening + to_hex(hash) + ')';
 }
 
 /// Collects the rows of one use.
@@ -126,6 +128,23 @@ std::optional<SettingDifference> task_difference(const std::vector<Setting>& fir
   return std::nullopt;
 }
 
+/// Errors: mismatch (the run needs something that the program lacks).
+Status drop_retired(std::vector<Setting>& began) {
+  for (const RetiredSetting& row : retired_settings()) {
+    const auto found = std::ranges::find(began, row.key, &Setting::key);
+    if (found == began.end() || !row.covers(found->value)) continue;
+    if (row.has_lost(found->value)) {
+      return Error{Errc::mismatch,
+                   fmt::format("the run began with {} = {}, which this version lacks; keep its "
+                               "model with `hippocrypt finish`, or resume with the version that "
+                               "began it",
+                               row.key, found->value)};
+    }
+    began.erase(found);
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<Setting> run_settings(const FederationConfig& config, std::size_t index) {
@@ -159,6 +178,17 @@ std::vector<Setting> federation_settings(const FederationConfig& config) {
   return settings;
 }
 
+std::vector<Setting> agreed_settings(const FederationConfig& config) {
+  std::vector<Setting> settings = federation_settings(config);
+  if (const double noise = config.evaluation.noise_multiplier; noise > 0)
+    settings.push_back({evaluation_noise_key, fmt::format("{}", noise)});
+  return settings;
+}
+
+bool is_shortened(const std::string& value) {
+  return value.ends_with(')') && value.contains(hash_opening);
+}
+
 bool is_real_number(const std::string& key) {
   return std::ranges::count(default_settings(Use::result).real_keys, key) > 0 ||
          std::ranges::count(default_settings(Use::result_if_set).real_keys, key) > 0;
@@ -180,7 +210,9 @@ std::optional<SettingDifference> first_difference(const std::vector<Setting>& fi
   return std::nullopt;
 }
 
-Status check_same_settings(const std::vector<Setting>& began, std::vector<Setting> now) {
+Status check_same_settings(std::vector<Setting> began, std::vector<Setting> now) {
+  HIPPOCRYPT_TRY_VOID(drop_retired(began));
+  HIPPOCRYPT_TRY_VOID(drop_retired(now));
   adopt_spellings(began, now);
   if (const auto task = task_difference(began, now)) {
     return changed_setting({task->key, task->first}, {task->key, task->second});
@@ -194,21 +226,10 @@ Status check_same_settings(const std::vector<Setting>& began, std::vector<Settin
     const Setting &before = listed_or(began, unlisted), &after = listed_or(now, unlisted);
     if (before != after) return changed_setting(before, after);
   }
-  if (began.size() == now.size() && began == now) return {};
+  if (began == now) return {};
   return Error{Errc::mismatch,
                "the checkpoint lists different settings than this version of the program; continue "
-               "with the version that began the run, or start a new run"};
-}
-
-void keep_begun_recipe(const std::vector<Setting>& began, FederationConfig& config) {
-  const std::string scales = "model.matrix_scales", version = "training.recipe";
-  if (config.has_head() || std::ranges::count(began, scales, &Setting::key) > 0 ||
-      std::ranges::count(config.derived, version, &DerivedSetting::key) == 0)
-    return;
-  config.training.recipe = 1;
-  config.model.matrix_scales.clear();
-  std::erase_if(config.derived,
-                [&](const auto& row) { return row.key == scales || row.key == version; });
+               "with the version that began the run, or keep its model with `hippocrypt finish`"};
 }
 
 Error other_settings_error(const std::string& offered, const std::string& own_values) {

@@ -27,6 +27,8 @@ inline constexpr const char* notes_windows_key = "hospital.notes (their windows 
 /// The key under which a run keeps the hash of adapter.start, if it has one.
 inline constexpr const char* start_weights_key = "adapter.start (its weights)";
 inline constexpr const char* frozen_factor_key = "adapter.frozen_factor";
+/// The key of the noise multiplier of a private evaluation, which no file can give.
+inline constexpr const char* evaluation_noise_key = "evaluation.epsilon (its noise)";
 
 /// Of the hospital `index`. Left out: what may change from one day to the next without changing
 /// what is learned (budgets, threads, paths, logging, the ciphertexts' parameters).
@@ -35,6 +37,12 @@ std::vector<Setting> run_settings(const FederationConfig& config, std::size_t in
 /// Of a whole federation: what decides its result, with every hospital's name and weight. Left out:
 /// the knobs of time, and what may change as above.
 std::vector<Setting> federation_settings(const FederationConfig& config);
+
+/// Returns those with the noise of a private evaluation. All parties must have derived the same.
+std::vector<Setting> agreed_settings(const FederationConfig& config);
+
+/// Returns whether a list has only the beginning and the hash of this value.
+bool is_shortened(const std::string& value);
 
 /// Returns also the settings that change no result, such as the backend and the threads.
 std::vector<Setting> every_setting(const FederationConfig& config);
@@ -50,13 +58,9 @@ struct SettingDifference {
 std::optional<SettingDifference> first_difference(const std::vector<Setting>& first,
                                                   std::vector<Setting> second);
 
-/// Compares the values by their meaning. Errors: mismatch, with the reason changed_setting if it
-/// names the first key that differs and both values.
-Status check_same_settings(const std::vector<Setting>& began, std::vector<Setting> now);
-
-/// Keeps recipe 1 for a run that began with it, where its file names no version and would now get
-/// the model.matrix_scales of recipe 2.
-void keep_begun_recipe(const std::vector<Setting>& began, FederationConfig& config);
+/// Compares the values by their meaning, and passes over retired keys. Errors: mismatch, with the
+/// reason changed_setting if it names the first key that differs and both values.
+Status check_same_settings(std::vector<Setting> began, std::vector<Setting> now);
 
 /// Returns a hospital's refusal of the aggregator's settings, given as "KEY = VALUE".
 Error other_settings_error(const std::string& offered, const std::string& own_values);

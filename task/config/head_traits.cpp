@@ -12,8 +12,7 @@ HeadTraits head_traits(const TaskConfig& task) {
   // for very many labels are mostly noise.
   const std::size_t fields = task.selected_words ? std::max<std::size_t>(task.fields.size(), 1) : 1;
   const double divisor = task.labels.size() > most_labels_with_inputs ? 5 : std::sqrt(fields);
-  return {.recipe = 4,
-          .follows_effort = false,
+  return {.follows_effort = false,
           .gives_evidence = true,
           .loads_in_peft = false,
           .untrained_title = "names alone",

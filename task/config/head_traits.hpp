@@ -7,7 +7,6 @@ namespace hippocrypt::task {
 
 /// The defaults are those of a linear head, and of a decoder.
 struct HeadTraits {
-  std::uint32_t recipe = 3;     ///< It trains such a head.
   bool follows_effort = true;   ///< training.effort changes its steps.
   bool gives_evidence = false;  ///< It quotes a sentence for each label.
   bool loads_in_peft = true;    ///< Otherwise labels.py applies it.

@@ -74,7 +74,7 @@ TEST_F(RunLookupTest, AHospitalsRunKeepsItsNotesWhileTheyAreThere) {
     return config_with_notes_of(run).value().hospitals[0].notes.filename();
   };
   EXPECT_EQ(notes(), "first.csv") << "a run of an earlier release has no copy of its settings";
-  ASSERT_TRUE(WrittenSettings::read(file, {}, load_site(file, {}).value()).value().save(run));
+  ASSERT_TRUE(WrittenSettings::read(file, {}, load_site(file, {}).value()).value().save(run, {}));
   write_site("second.csv");
   EXPECT_EQ(notes(), "first.csv");
   std::filesystem::remove(folder_.path() / "first.csv");

@@ -1,6 +1,7 @@
 #include "app/inference/scoring/starting_model.hpp"
 
 #include "app/inference/session/run_checkpoint.hpp"
+#include "app/records/runs/begun_settings.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/verdict.hpp"
 #include "base/file.hpp"
@@ -71,7 +72,7 @@ Result<federation::FederationConfig> config_for_scoring(const std::filesystem::p
   const std::string result = std::filesystem::absolute(run_folder / "adapter").string();
   written->federation.overrides.push_back("adapter.start=" +
                                           federation::settings::toml_string(result));
-  auto repaired = written->config();
+  auto repaired = written->config(begun_settings(run_folder));
   if (repaired) return repaired;
   return config;
 }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "app/records/runs/begun_settings.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/site_config.hpp"
@@ -10,8 +11,9 @@
 namespace hippocrypt::app {
 namespace {
 
-Result<federation::FederationConfig> read_without_notes(const Document& document) {
-  return read_config(document, {.all_notes = true, .strategy = true});
+Result<federation::FederationConfig> read_without_notes(
+    const Document& document, std::span<const federation::Setting> begun = {}) {
+  return read_config(document, {.all_notes = true, .strategy = true, .begun = begun});
 }
 
 Result<RemoteModel> with_its_server(federation::FederationConfig config, const std::string& name) {
@@ -32,7 +34,7 @@ Result<RemoteModel> with_its_server(federation::FederationConfig config, const s
 
 Result<federation::FederationConfig> config_without_notes_of(const std::filesystem::path& run) {
   HIPPOCRYPT_TRY(const Document document, document_of_run(run));
-  return read_without_notes(document);
+  return read_without_notes(document, begun_settings(run));
 }
 
 Result<RemoteModel> find_remote_model(const ModelOptions& options) {

@@ -199,7 +199,7 @@ Result<MergedModel> merge_into_encoder(const ModelOptions& found,
   if (adapter.config().head().name_values > 0) {
     return Error{Errc::unsupported,
                  "no model of transformers can hold name features; give the adapter to any command "
-                 "with --adapter, use labels.py in its folder, or train with training.recipe = 3"};
+                 "with --adapter, use labels.py in its folder, or train with task.matching = 0"};
   }
   HIPPOCRYPT_TRY(auto text_files,
                  model::write_merged_encoder(found.model, adapter, to.path, {.dtype = to.dtype}));

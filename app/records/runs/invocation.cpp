@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "app/records/runs/begun_settings.hpp"
 #include "app/records/runs/run_summary.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/run_lookup.hpp"
@@ -66,6 +67,14 @@ Result<federation::FederationConfig> as_run_has_read(const std::filesystem::path
   return config;
 }
 
+/// Reads a file that may have been edited for another run, whose model need not fit this one.
+Result<federation::FederationConfig> config_of_edited_file(const std::filesystem::path& run_folder,
+                                                           const Result<WrittenSettings>& written) {
+  if (!written) return written.error();
+  auto config = written->config(begun_settings(run_folder));
+  return as_run_has_read(run_folder, config ? std::move(config) : written->config());
+}
+
 }  // namespace
 
 Status save_invocation(const std::filesystem::path& run_folder, const Invocation& invocation) {
@@ -88,7 +97,7 @@ Result<Invocation> invocation_of_run(const std::filesystem::path& run_folder) {
 
 Result<WrittenSettings> written_settings_of(const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY(auto kept, WrittenSettings::load(run_folder));
-  if (kept) return std::move(*kept);
+  if (kept && !kept->has_note_sources) return std::move(*kept);
   if (!is_there(file_in(run_folder))) {
     return Error{Errc::not_found,
                  run_folder.string() +
@@ -122,9 +131,13 @@ bool keep_earlier_reading(const std::filesystem::path& run_folder,
 
 Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
                                                    const std::optional<Invocation>& instead) {
-  if (instead) return as_run_has_read(run_folder, load_config(instead->config, instead->overrides));
+  if (instead) {
+    HIPPOCRYPT_TRY(const Document file, Document::load(instead->config, instead->overrides));
+    const auto begun = begun_settings(run_folder, file);
+    return as_run_has_read(run_folder, read_config(file, {.begun = begun}));
+  }
   HIPPOCRYPT_TRY(const WrittenSettings written, written_settings_of(run_folder));
-  return as_run_has_read(run_folder, written.config());
+  return as_run_has_read(run_folder, written.config(begun_settings(run_folder)));
 }
 
 Result<federation::FederationConfig> config_with_notes_of(const std::filesystem::path& run_folder) {
@@ -132,11 +145,12 @@ Result<federation::FederationConfig> config_with_notes_of(const std::filesystem:
   if (own) return own;
   if (is_there(file_in(run_folder))) {
     HIPPOCRYPT_TRY(const Invocation invocation, invocation_of_run(run_folder));
-    return as_run_has_read(run_folder, load_config(invocation.config, invocation.overrides));
+    return config_of_edited_file(run_folder,
+                                 WrittenSettings::read(invocation.config, invocation.overrides));
   }
   if (const auto file = site_file_of_run(run_folder)) {
     HIPPOCRYPT_TRY(const auto site, load_site(*file, {}));
-    return as_run_has_read(run_folder, load_federation_of(site));
+    return config_of_edited_file(run_folder, WrittenSettings::read(*file, {}, site));
   }
   if (own.error().code != Errc::not_found) return own;
   return Error{Errc::invalid_config,

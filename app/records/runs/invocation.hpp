@@ -44,8 +44,8 @@ Status mark_reading_rules(const std::filesystem::path& run_folder);
 bool keep_earlier_reading(const std::filesystem::path& run_folder,
                           federation::FederationConfig& config);
 
-/// The configuration that the run had, or of `instead` where the user names one. Errors: those of
-/// written_settings_of and load_config.
+/// Returns the configuration that the run began with, or that of `instead` where the user names
+/// one. Errors: those of written_settings_of and load_config.
 Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
                                                    const std::optional<Invocation>& instead);
 

@@ -6,6 +6,7 @@
 #include "app/settings/load_config.hpp"
 #include "app/settings/network/site_endpoints.hpp"
 #include "app/settings/planned_count.hpp"
+#include "app/settings/planned_noise.hpp"
 #include "app/settings/run_lookup.hpp"
 #include "app/settings/section_reader.hpp"
 #include "app/settings/shared_settings.hpp"
@@ -20,23 +21,27 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Keeps the recipe of a resumed run, and refuses what its journal would refuse, but in the words
-/// of the file.
-Status check_written_settings(actors::AggregatorProcessOptions& process, const Document& now) {
+/// Gives a resumed run the settings that it began with, or refuses a change in the words of the
+/// file `now`. In `settings`, a count that is due has been laid over that file.
+Status keep_begun_settings(actors::AggregatorProcessOptions& process, const Document& now,
+                           const Document& settings) {
   const std::string& name = process.run.empty() ? process.config.run.name : process.run;
   const auto run = process.resume ? process.resume : federation::newest_run_of(process.runs, name);
   if (!run) return {};
   const auto record = federation::load_run_record(*run);
   if (!record || (!process.resume && record->status == federation::RunStatus::finished)) return {};
   const auto kept = federation::RunJournal::settings_in(*run);
-  if (kept) keep_begun_recipe(*kept, process.config);
-  if (!kept || check_same_settings(*kept, federation_settings(process.config))) return {};
   const auto status = actors::load_study_status(*run);
   const auto began = status ? parse_shared_settings(status->settings) : status.error();
-  if (!began) return {};
+  if (!kept || !began) return {};
   const auto changes =
       changes_since_start(now, changed_settings(*began, shared_settings(now.root())));
-  if (!changes) return {};
+  if (!changes) {
+    HIPPOCRYPT_TRY(process.config, read_federation(settings, federation::PartyRole::aggregator,
+                                                   with_planned_noise(*kept, *run)));
+    return {};
+  }
+  if (check_same_settings(*kept, federation_settings(process.config))) return {};
   return Error{process.resume ? Errc::mismatch : Errc::invalid_config,
                run->string() + (process.resume ? ": " : " has not finished, and ") +
                    changes->clause +
@@ -85,7 +90,6 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
     HIPPOCRYPT_TRY_VOID(settings.apply(text));
   }
   HIPPOCRYPT_TRY(process.config, read_federation(settings, site.role));
-  process.config.privacy.allows_not_private = options.allow_not_private;
   process.listen = listener_options(site.tls, site.aggregator.listen);
   process.certificates = site.aggregator.certificates;
   process.runs = site.aggregator.runs;
@@ -98,7 +102,8 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
     HIPPOCRYPT_TRY(process.continues, find_adapter(process.runs, options.from_adapter));
     process.may_continue = check_announced_start(process, site.federation);
   }
-  HIPPOCRYPT_TRY_VOID(check_written_settings(process, accepted));
+  HIPPOCRYPT_TRY_VOID(keep_begun_settings(process, accepted, settings));
+  process.config.privacy.allows_not_private = options.allow_not_private;
   return process;
 }
 

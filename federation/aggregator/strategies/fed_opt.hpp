@@ -11,11 +11,10 @@
 namespace hippocrypt::federation {
 
 /// With D the mean update: m = beta1·m + (1 − beta1)·D;
-///   adagrad: v += m²; adam: v = beta2·v + (1 − beta2)·m²;
-///   yogi: v −= (1 − beta2)·m²·sign(v − m²);
-/// global += learning_rate·m / (sqrt(v) + tau). m starts at 0, v at tau². The setup's strategy says
-/// which of the three it is. In Flower's variant, v starts at 0 and takes D² in place of m², and
-/// Adam corrects the bias of both moments.
+///   adagrad: v += D²; adam: v = beta2·v + (1 − beta2)·D²;
+///   yogi: v −= (1 − beta2)·D²·sign(v − D²);
+/// global += learning_rate·m / (sqrt(v) + tau). The setup's strategy says which of the three it is.
+/// As in Flower, m and v start at 0, and Adam corrects the bias of both.
 class FedOpt : public Strategy {
  public:
   explicit FedOpt(const StrategySetup& setup) : config_{setup.config} {
@@ -26,14 +25,13 @@ class FedOpt : public Strategy {
                                    const Contributions& contributions) override {
     HIPPOCRYPT_TRY(const auto mean, mean_update(global.size(), contributions));
     HIPPOCRYPT_TRY(auto first, state_of_size(first_, global.size(), 0.0F));
-    const auto start = static_cast<float>(follows_flower() ? 0 : config_.tau * config_.tau);
-    HIPPOCRYPT_TRY(auto second, state_of_size(second_, global.size(), start));
+    HIPPOCRYPT_TRY(auto second, state_of_size(second_, global.size(), 0.0F));
     const double rate = config_.learning_rate * bias_correction(contributions.round);
     std::vector<float> out(global.size());
     for (std::size_t i = 0; i < out.size(); ++i) {
       const double moment =
           config_.beta1 * static_cast<double>(first[i]) + (1 - config_.beta1) * mean[i];
-      const double change = follows_flower() ? mean[i] : moment;
+      const double change = mean[i];
       const double spread = second_moment(static_cast<double>(second[i]), change * change);
       first[i] = static_cast<float>(moment);
       second[i] = static_cast<float>(spread);
@@ -59,11 +57,9 @@ class FedOpt : public Strategy {
   }
 
  private:
-  bool follows_flower() const { return config_.variant == AdaptiveVariant::flower; }
-
   /// Flower takes the number of the next round for the number of Adam's steps.
   double bias_correction(std::uint32_t round) const {
-    if (!follows_flower() || config_.strategy != StrategyKind::fedadam) return 1;
+    if (config_.strategy != StrategyKind::fedadam) return 1;
     const double steps = round + 1.0;
     return std::sqrt(1 - std::pow(config_.beta2, steps)) / (1 - std::pow(config_.beta1, steps));
   }

@@ -69,7 +69,8 @@ SettingRows settings_of(SecAggConfig& config) {
       {"min_contributors", whole(config.min_contributors, hospitals), Use::result,
        "minimum number of hospitals in a sum; at least 3"},
       {"neighbours", whole(config.neighbours, {0, 254}), Use::result_if_set,
-       "number of hospitals with which each one shares masks; 0 is all others. Recipe 3 derives it "
+       "number of hospitals with which each one shares masks; 0 is all others. The recipe derives "
+       "it "
        "for [large studies with shared noise](explanation/shared-noise.md#many-hospitals)"},
       {"value_bits", whole(config.value_bits, {8, 30}), Use::result,
        "fixed-point precision of an update, in bits. `value_bits` + log2 of the sum of the "
@@ -97,12 +98,6 @@ SettingRows settings_of(AggregationConfig& config) {
       {"tau", real(config.tau, above_zero), Use::result,
        "`fedadam`, `fedyogi`, `fedadagrad`: added to the denominator, like Adam's epsilon; smaller "
        "is more adaptive"},
-      {"variant",
-       choice(config.variant, std::array{AdaptiveVariant::original, AdaptiveVariant::flower}),
-       Use::result_if_set,
-       "`fedadam`, `fedyogi`, `fedadagrad`: which [formulas](reference/strategies.md#flower) they "
-       "follow",
-       "`original`; `flower` with recipe 8"},
       {"proximal", real(config.proximal, zero_or_more), Use::result,
        "`fedprox`: weight (mu) of the proximal term that pulls a hospital towards the global "
        "adapter; 0 is `fedavg`"},
@@ -127,7 +122,7 @@ SettingRows settings_of(EvaluationConfig& config) {
        "before and after training. A run without noise and without `epsilon` uses the exact "
        "[held-out loss](how-to/training.md#the-best-model)"},
       {"before", flag(config.before), Use::result_if_set,
-       "whether the adapter that training starts from is scored too; recipe 3 turns it off for a "
+       "whether the adapter that training starts from is scored too; the recipe turns it off for a "
        "head without `adapter.start`"},
       {"content", flag(config.content), Use::result_if_set,
        "whether written answers also get a content score: the F1 of the phrases that they copy "

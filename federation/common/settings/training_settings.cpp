@@ -53,7 +53,7 @@ SettingRows settings_of(ModelSource& config) {
        "writes it, and a hospital whose copy of the model would give other tokens cannot join",
        "none"},
       {"matrix_scales", Values{&config.matrix_scales}, Use::result_if_set,
-       "from recipe 2 on: the matrices whose size is [far "
+       "with a recipe: the matrices whose size is [far "
        "from](explanation/recipe.md#the-scale-of-each-matrix) `weight_scale`, such as "
        "`\"0.v_proj=0.25\"`. `init` writes them for the same reason",
        "measured"},
@@ -145,7 +145,8 @@ SettingRows settings_of(task::TaskConfig& config) {
       {"reading", whole(config.reading, {1, task::newest_reading}), Use::result_if_set,
        "`generation` only: the version of the "
        "[rules](reference/notes.md#versions-of-the-rules-for-pairs) that turn records into "
-       "messages. `init` writes the newest, and `adapter.start` passes on its own"},
+       "messages",
+       "the newest, or that of `adapter.start`"},
       {"input", text(config.input), Use::result_if_set,
        "`generation` only: composes the input of [several columns](how-to/generation.md#columns), "
        "as in `{indication} {findings}`",
@@ -182,16 +183,17 @@ SettingRows settings_of(task::TaskConfig& config) {
       {"tagging", choice(config.tagging, task::taggings), Use::result_if_set,
        "`extraction` and `assertion` with an encoder: the head scores [whole "
        "`mentions`](explanation/recipe.md#whole-mentions), or the tags of single `words`",
-       "`words`; `mentions` with recipe 3"},
+       "`mentions`, or that of `adapter.start`"},
       {"structure", whole(config.structure, {1, task::newest_structure}), Use::result_if_set,
        "with `tagging = \"mentions\"`: the version of the [rules](explanation/structure.md) that "
-       "find sentences, headings and listed terms. `init` writes the newest, and the head of "
-       "`adapter.start` keeps its own"},
+       "find sentences, headings and listed terms. The head of `adapter.start` keeps its own",
+       "the newest"},
       {"matching", whole(config.matching, {0, task::newest_matching}), Use::result_if_set,
-       "`classification` with a head: 1 gives it [name features](how-to/label-names.md), and with "
-       "them evidence; 2, which `init` writes, also reads values in their context. The head of "
-       "`adapter.start` keeps its own",
-       "0; 1 with recipe 4"},
+       "`classification` with a head: 2 gives it [name features](how-to/label-names.md), and with "
+       "them evidence; 1 ignores the context of values; 0 is a plain head, which PEFT can load. "
+       "The "
+       "head of `adapter.start` keeps its own",
+       "2; 0 for an encoder without a recipe"},
       {"selected_words", flag(config.selected_words), Use::result_if_set,
        "such a head also has weights for words, which the run's first rounds select", "derived"},
       {"names", Values{&config.names.edit()}, Use::result_if_set,
@@ -264,10 +266,11 @@ SettingRows settings_of(AdapterConfig& config) {
 SettingRows settings_of(TrainingConfig& config) {
   return {
       {"recipe", whole(config.recipe, {0, 8}), Use::other,
-       "version of the [recipe](explanation/recipe.md), which derives the steps, the batch size "
-       "and the learning rate and then replaces the defaults of these tables. `init` writes the "
-       "newest that has rules for the task; 0 is none",
-       "0; with `effort`, [1 or 2](explanation/recipe.md#versions)"},
+       "8 turns on the [recipe](explanation/recipe.md), which derives the steps, the batch size "
+       "and "
+       "the learning rate and then replaces the defaults of these tables; 0 turns it off. [Other "
+       "numbers](explanation/recipe.md#the-key-trainingrecipe) are read as 8",
+       "0; 8 with `effort`"},
       {"effort", choice(config.effort, efforts), Use::other,
        "how much computing the recipe takes; more gives a better model at the same epsilon. "
        "`hippocrypt plan` shows the time of each"},

@@ -129,16 +129,6 @@ TEST(RunSettingsTest, ComparesValuesByTheirMeaning) {
   EXPECT_FALSE(resumes_after(config, "hospital.name", "7.0"));
 }
 
-TEST(RunSettingsTest, TargetsMeanNothingInARunThatTrainsOnlyAHead) {
-  FederationConfig config = sample();
-  config.adapter.targets = {"attention.self.query"};
-  config.head.layer = 1;
-  config.run.rounds = config.head.rounds = 5;
-  EXPECT_TRUE(resumes_after(config, "adapter.targets", "q,k,v,o,gate,up"));
-  config.head.rounds = 4;
-  EXPECT_FALSE(resumes_after(config, "adapter.targets", "q,k,v,o,gate,up"));
-}
-
 TEST(RunSettingsTest, ListsOfOtherVersionsAreNoMatch) {
   const auto now = run_settings(sample(), 0);
   EXPECT_EQ(check_same_settings({}, now).error().code, Errc::mismatch);
