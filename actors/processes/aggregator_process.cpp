@@ -100,7 +100,7 @@ class Aggregation {
     tell(describe(terms.get()));
     tell_shut_out(start.members);
     caf::anon_send(aggregator_, tick_atom::value);
-    const federation::Welcome welcome{result.record.run, federation::federation_settings(config),
+    const federation::Welcome welcome{result.record.run, federation::agreed_settings(config),
                                       start.members.certificates};
     HIPPOCRYPT_TRY(std::shared_ptr<federation::LedgerWitnesses> witnesses,
                    federation::LedgerWitnesses::open(options.runs));

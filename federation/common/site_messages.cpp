@@ -14,7 +14,7 @@ Status LedgerWitness::validate() const {
 }
 
 Status check_settings(const Welcome& welcome, const FederationConfig& own) {
-  const auto differs = first_difference(welcome.settings, federation_settings(own));
+  const auto differs = first_difference(welcome.settings, agreed_settings(own));
   if (!differs) return {};
   return other_settings_error(differs->key + " = " + differs->first, differs->second);
 }

@@ -21,7 +21,7 @@ inline constexpr std::size_t max_certificate_bytes = 16'384;
 struct Welcome {
   static constexpr MessageType message_type = MessageType::welcome;
   std::string run;
-  std::vector<Setting> settings;    ///< federation_settings() of the aggregator's configuration
+  std::vector<Setting> settings;    ///< agreed_settings() of the aggregator's configuration
   std::vector<Bytes> certificates;  ///< DER, one a hospital, in the order of the configuration
 
   template <class Codec, class Self>
