@@ -1,6 +1,6 @@
 #pragma once
-// Every actor's interface: the protocol of the system on one screen. A run has an observer besides,
-// an untyped handle (observer.hpp).
+// The interfaces of the three parties' actors. A run has an observer besides, an untyped handle
+// (observer.hpp).
 
 #include <caf/typed_actor.hpp>
 
