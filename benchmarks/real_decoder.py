@@ -23,7 +23,8 @@ def score(program: Program, model: str, backend: str) -> None:
 def train(program: Program, model: str, rows: list[dict[str, str]]) -> None:
     """Each step takes four patients through all layers, and a fifth is held out."""
     notes = write_rows(Path("pairs.csv"), [*rows[:4], rows[4] | {"split": "heldout"}])
-    settings = ("run.steps_per_round=2", "privacy.sampling_rate=1", "training.recipe=3", "task.max_answer_tokens=24")
+    settings = ("run.steps_per_round=2", "privacy.sampling_rate=1", "task.max_answer_tokens=24",
+                "adapter.sentence_selector=false", "training.full_weight_loss=0")
     program.run("init", "--output=two-steps.toml", "--practice", "--model", model, "--notes", notes, *MEQSUM, QUESTION,
                 "--epsilon=8", "--patients=4", "--rounds=1", "--backend=plain-int8",
                 *(f"--set={one}" for one in settings))

@@ -101,13 +101,6 @@ class HeadRecipe : OpenSettings {
         "whole mentions are learned better than the tags of single words");
   }
 
-  /// Returns by which factor the whole study has less noise than one hospital.
-  double study_gain() const {
-    const auto hospitals = static_cast<double>(config_.hospitals.size());
-    return config_.shares_noise() ? hospitals : std::sqrt(hospitals);
-  }
-  /// Returns 0 if the file gives the noise instead of epsilon.
-  double signal() const { return patients() * config_.privacy.epsilon * study_gain(); }
   bool has_many_patients() const { return signal() >= phases().standard_lora_from; }
 
   bool lora_pays() const {

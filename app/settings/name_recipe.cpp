@@ -86,12 +86,9 @@ class NameRecipe : OpenSettings {
         (!is_open("run.steps_per_round") && config_.run.steps_per_round > 1) ||
         config_.aggregation.strategy_name() != to_string(federation::StrategyKind::fedavg))
       return false;
-    const auto hospitals = static_cast<double>(config_.hospitals.size());
-    const double signal = static_cast<double>(config_.privacy.patients) * config_.privacy.epsilon *
-                          (config_.shares_noise() ? hospitals : std::sqrt(hospitals));
     return !is_private(config_.privacy) ||
-           signal >= least_selection_signal + selection_signal_per_label *
-                                                  static_cast<double>(config_.task.labels.size());
+           signal() >= least_selection_signal + selection_signal_per_label *
+                                                    static_cast<double>(config_.task.labels.size());
   }
 };
 

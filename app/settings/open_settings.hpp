@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 
 #include "app/settings/document.hpp"
 #include "federation/common/federation_config.hpp"
@@ -53,6 +54,17 @@ class OpenSettings {
         with_digits(batch / static_cast<double>(config_.sampled_units()), 3),
         fmt::format("batches of {:g} {}; {}", with_digits(batch, 3),
                     config_.training.notes > 0 ? "notes" : "patients", reason));
+  }
+
+  /// Returns by which factor the whole study has less noise than one hospital. The hospitals' own
+  /// noise adds up, so their number then counts only by its root.
+  double study_gain() const {
+    const auto hospitals = static_cast<double>(config_.hospitals.size());
+    return config_.shares_noise() ? hospitals : std::sqrt(hospitals);
+  }
+  /// Returns 0 if the file gives the noise instead of epsilon.
+  double signal() const {
+    return static_cast<double>(config_.privacy.patients) * config_.privacy.epsilon * study_gain();
   }
 
   const Document& document_;

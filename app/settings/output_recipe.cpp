@@ -84,12 +84,7 @@ class OutputRecipe : OpenSettings {
     if (has_lora_settings(document_) ||
         (!is_open("run.rounds") && config_.run.rounds < OutputRounds::fewest))
       return false;
-    // The hospitals' own noise adds up, so their number counts only by its root.
-    const auto hospitals = static_cast<double>(std::max<std::size_t>(config_.hospitals.size(), 1));
-    const bool is_shared = config_.privacy.noise == federation::NoiseMode::shared;
-    const double patients = static_cast<double>(config_.privacy.patients) *
-                            (is_shared ? hospitals : std::sqrt(hospitals));
-    return patients * config_.privacy.epsilon >= least_patients_times_epsilon;
+    return signal() >= least_patients_times_epsilon;
   }
 
   void take_rounds() {

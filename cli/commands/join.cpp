@@ -8,6 +8,7 @@
 #include "app/common/interrupt.hpp"
 #include "app/inference/session/adapter_source.hpp"
 #include "app/preflight/site_preflight.hpp"
+#include "app/records/runs/begun_settings.hpp"
 #include "app/records/runs/brief_summary.hpp"
 #include "app/records/runs/budget_tables.hpp"
 #include "app/records/runs/invocation.hpp"
@@ -81,7 +82,7 @@ Result<std::filesystem::path> site_to_join(const JoinFlags& flags) {
   options.reach_out = false;  // The aggregator may start later, and `join` waits for it.
   HIPPOCRYPT_TRY(options.site,
                  load_site_of(federation::PartyRole::hospital, site, flags.run.overrides));
-  HIPPOCRYPT_TRY(options.config, load_federation_of(options.site));
+  HIPPOCRYPT_TRY(options.config, config_of_site(options.site));
   HIPPOCRYPT_TRY_VOID(first_failure(preflight(options, now)));
   std::cerr << log_line(flags.log.format(),
                         Notice::info("progress",

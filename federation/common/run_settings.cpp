@@ -233,12 +233,14 @@ Status check_same_settings(std::vector<Setting> began, std::vector<Setting> now)
 }
 
 Error other_settings_error(const std::string& offered, const std::string& own_values) {
-  return {Errc::mismatch,
-          fmt::format("the aggregator runs with {}, but this hospital's file has {}; all parties "
-                      "need the same federation file, and `hippocrypt study accept` shows what the "
-                      "aggregator offers",
-                      offered, own_values),
-          ErrorReason::other_settings};
+  return {
+      Errc::mismatch,
+      fmt::format(
+          "the aggregator runs with {}, but this hospital's file has {}; all parties "
+          "need the same federation file and version, and `hippocrypt study accept` shows what the "
+          "aggregator offers",
+          offered, own_values),
+      ErrorReason::other_settings};
 }
 
 }  // namespace hippocrypt::federation

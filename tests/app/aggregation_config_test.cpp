@@ -76,7 +76,7 @@ TEST_F(AggregationConfigTest, RefusesNumbersThatTheStrategyDoesNotRead) {
   expect_error(load(three_more, {"aggregation.momentum=0.5"}),
                {"--set aggregation.momentum=0.5", "is not a setting of fedavg, which has none"});
   expect_error(load(three_more, with("fedadagrad", {"aggregation.beta2=0.5"})),
-               {"is not a setting of fedadagrad, which has learning_rate, tau and variant"});
+               {"is not a setting of fedadagrad, which has learning_rate and tau"});
   EXPECT_TRUE(load(three_more, with("fedavgm", {"aggregation.momentum=0.5"})).has_value());
 }
 

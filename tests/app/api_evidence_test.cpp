@@ -18,7 +18,7 @@ TEST_F(ApiRunTest, EvidenceLiesInTheCallersNotes) {
         "[model]\npath = '" + in_source("data/encoder") +
             "'\n"
             "[task]\ntype = 'classification'\nlabels = ['colon', 'lung']\n"
-            "case = 'patient'\n[training]\nrecipe = 4\n[privacy]\ninternal = true\npatients = 60\n"
+            "case = 'patient'\n[training]\nrecipe = 8\n[privacy]\ninternal = true\npatients = 60\n"
             "ledger_home = 'home'\n[encryption]\noracle = 'plain-int8'\n"
             "[[hospital]]\nname = 'north'\nnotes = 'notes.csv'\n");
   options_.runs = folder() / "runs";

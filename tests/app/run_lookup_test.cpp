@@ -31,7 +31,7 @@ class RunLookupTest : public testing::Test {
     return write("federation.toml",
                  "[model]\npath = '" + in_source() +
                      "/data/model'\n"
-                     "[run]\nrounds = 1\n[training]\nrecipe = 1\n[secagg]\nenabled "
+                     "[run]\nrounds = 1\n[training]\nrecipe = 8\n[secagg]\nenabled "
                      "= false\n[[hospital]]\nname = 'a'\n"
                      "[privacy]\npatients = 100\n" +
                      privacy);

@@ -110,7 +110,7 @@ class WaysOut(unittest.TestCase):
         self.walk("classify", ENCODER, "label")
 
     def test_a_linear_head(self) -> None:
-        self.walk("classify", ENCODER, "label", "--set training.recipe=3")
+        self.walk("classify", ENCODER, "label", "--set task.matching=0")
 
     def test_a_head_for_mentions(self) -> None:
         self.walk("extract", ENCODER, "spans")

@@ -29,7 +29,7 @@ class OwnModelTest(FrontEndTest):
         sections = "".join(f'[[hospital]]\nname = "{name}"\nnotes = "{name}.jsonl"\n' for name in hospitals)
         (self.folder / "federation.toml").write_text(
             f'[run]\nname = "study"\nrounds = 2\nsteps_per_round = 2\n[model]\npath = "{SOURCE / "data/encoder"}"\n'
-            '[task]\ntype = "extraction"\nkinds = ["diagnosis", "drug"]\n[training]\nrecipe = 3\neffort = "quick"\n'
+            '[task]\ntype = "extraction"\nkinds = ["diagnosis", "drug"]\n[training]\neffort = "quick"\n'
             '[privacy]\nepsilon = 8\npatients = 60\n[encryption]\noracle = "plain-int8"\n'
             f'[secagg]\nenabled = false\n{sections}')
 

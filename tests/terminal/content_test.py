@@ -73,7 +73,7 @@ class Content(ProgramTest):
         study.write_text(re.sub(r"(?m)^rounds = .*\n", "", study.read_text()))
         for patients, setting, rounds in ((700, "effort=standard", "24"), (6000, "effort=standard", "48"),
                                           (90000, "effort=standard", "96"), (6000, "effort=thorough", "90"),
-                                          (6000, "effort=quick", "16"), (6000, "recipe=5", "24")):
+                                          (6000, "effort=quick", "16")):
             plan = json.loads(self.succeed("plan", "study.toml", "--no-calibration", "--json",
                                            "--set=head.output_tokens=0", f"--set=privacy.patients={patients}",
                                            f"--set=training.{setting}"))

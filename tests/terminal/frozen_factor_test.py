@@ -1,4 +1,4 @@
-"""Recipe 5: a frozen factor from public text, and more steps on kept hidden states."""
+"""The recipe takes a frozen factor from public text, and more steps on kept hidden states."""
 
 import json
 import tomllib
@@ -27,14 +27,14 @@ class FrozenFactor(ProgramTest):
         return (self.folder / folder / "adapter_model.safetensors").read_bytes()
 
     def test_the_recipe_uses_a_factor_only_where_it_fits(self) -> None:
-        for setting, rank, rounds, warns in (("run.seed=1", "16", "48", False), ("training.recipe=3", "8", "16", False),
+        for setting, rank, rounds, warns in (("run.seed=1", "16", "48", False),
                                              ("adapter.blocks=all", "8", "16", True),
                                              ('adapter.frozen_factor=["3.q_proj=?"]', "8", "48", True)):
             plan = self.succeed("plan", "study.toml", "--no-calibration", "--json", f"--set={setting}")
             derived = {row["key"]: row["value"] for row in json.loads(plan)["derived"]}
             self.assertEqual((derived["adapter.rank"], derived["run.rounds"], "random_factor" in plan),
                              (rank, rounds, warns), setting)
-            self.assertEqual("training.full_weight_loss" in derived, setting != "training.recipe=3")
+            self.assertIn("training.full_weight_loss", derived)
 
     def test_examples_let_a_small_hospital_learn(self) -> None:
         plan = ("plan", "study.toml", "--no-calibration", "--set=privacy.patients=100")

@@ -9,8 +9,8 @@ from pathlib import Path
 from program import MODEL, SOURCE, ProgramTest
 
 ENCODER = SOURCE / "data/encoder"
-FACTS = 'type = "extraction"\nkinds = ["drug", "diagnosis"]'
-LABELS = 'type = "classification"\nlabels = ["cardiology", "neurology"]'
+FACTS = 'type = "extraction"\nkinds = ["drug", "diagnosis"]\ntagging = "words"'
+LABELS = 'type = "classification"\nlabels = ["cardiology", "neurology"]\nmatching = 0'
 
 
 class HeadFilesTest(ProgramTest):
@@ -26,7 +26,7 @@ class HeadFilesTest(ProgramTest):
             run = {{name = "run", rounds = 2, steps_per_round = 4}}
             model.path = "{model}"
             head.rounds = {head_rounds}
-            training.recipe = 2
+            training.recipe = 8
             privacy = {{noise_multiplier = 0, patients = 20, ledger = "run"}}
             secagg.enabled = false
             encryption.oracle = "plain-fp32"

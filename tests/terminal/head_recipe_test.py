@@ -14,10 +14,10 @@ ANSWERS = ("--epsilon=8", "--patients=1000", "--practice", "--backend=plain-int8
 
 
 class HeadRecipe(ProgramTest):
-    def init(self, *flags: str, model: Path = ENCODER) -> str:
-        for path in NOTES:
+    def init(self, *flags: str, model: Path = ENCODER, notes: list[Path] = NOTES) -> str:
+        for path in notes:
             (self.folder / path.name).write_text("".join(path.read_text().splitlines(keepends=True)[:20]))
-        return self.succeed("init", "--model", model, "--notes", *(path.name for path in NOTES), *ANSWERS, *flags)
+        return self.succeed("init", "--model", model, "--notes", *(path.name for path in notes), *ANSWERS, *flags)
 
     def plan(self, *settings: str) -> dict[str, Any]:
         flags = [f"--set={setting}" for setting in settings]
@@ -27,8 +27,8 @@ class HeadRecipe(ProgramTest):
     def derived(self, *settings: str) -> dict[str, str]:
         return {row["key"]: row["value"] for row in self.plan(*settings)["derived"]}
 
-    def test_version_2_gives_these_values_for_good(self) -> None:
-        self.assertIn("trains a head on its layer 2.", self.init("--set=training.recipe=2"))
+    def test_a_head_for_single_words_gets_these_values(self) -> None:
+        self.assertIn("trains a head on its layer 2.", self.init("--set=task.tagging=words", notes=NOTES[:1]))
         keys = ("head.rounds", "run.rounds", "privacy.sampling_rate", "head.learning_rate", "training.learning_rate")
         for setting, expected in (("training.effort=standard", ["60", "60", "1", "18", None]),
                                   ("training.effort=thorough", ["48", "72", "0.25", "15", "0.038"]),
@@ -36,7 +36,7 @@ class HeadRecipe(ProgramTest):
             with self.subTest(setting):
                 self.assertEqual(list(map(self.derived(setting).get, keys)), expected)
 
-    def test_version_3_scores_whole_mentions_and_adds_lora_by_the_noise_of_the_study(self) -> None:
+    def test_it_scores_whole_mentions_and_adds_lora_by_the_noise_of_the_study(self) -> None:
         self.init()
         keys = ("task.tagging", "head.rounds", "run.rounds")
         self.assertEqual(list(map(self.derived().get, keys)), ["mentions", "48", "48"])
@@ -65,7 +65,7 @@ class HeadRecipe(ProgramTest):
         self.init("--set=training.recipe=0")
         derived = self.derived()
         self.assertEqual((derived["head.layer"], derived["head.rounds"]), ("2", "10"))
-        self.assertEqual(self.derived("training.recipe=1")["training.recipe"], "2")
+        self.assertEqual(derived["task.tagging"], "mentions")
         run = self.start("train", "study.toml", "--hospital=st-anna", "--set=adapter.rank=4", "--set=run.rounds=1")
         self.assertIn("ignores adapter.rank", run.communicate()[1])
         self.assertEqual(run.returncode, 0)

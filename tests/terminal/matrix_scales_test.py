@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Recipe 2 trains models alike that compute the same function with matrices of other sizes."""
+"""The recipe trains models alike that compute the same function with matrices of other sizes."""
 
 import array
 import json
@@ -38,22 +38,9 @@ class MatrixScales(ProgramTest):
         plan = self.succeed("plan", file, "--no-calibration", "--json", *(f"--set={one}" for one in settings))
         return {row["key"] for row in json.loads(plan)["derived"]}
 
-    def loss_ratio(self, *flags: str) -> float:
-        result = json.loads(self.succeed("train", "study.toml", "--json", *flags))
-        return float(result["loss_after"] / result["loss_before"])
-
-    def test_version_2_trains_what_version_1_damages_and_a_run_keeps_its_version(self) -> None:
+    def test_it_trains_a_model_with_uneven_matrices(self) -> None:
+        self.assertIn("model.matrix_scales", self.derived("study.toml"))
         self.assertLess(self.seeded_loss_ratio("study.toml"), 0.97)
-        self.seed_entropy()
-        first = self.loss_ratio("--set=training.recipe=1")
-        self.assertGreater(first, 1)
-        shutil.rmtree(self.folder / "runs/run/adapter")
-        self.assertEqual(self.loss_ratio("--resume=run"), first)
-
-    def test_effort_alone_means_version_1_wherever_that_works_or_parties_could_disagree(self) -> None:
-        self.assertIn("training.recipe", self.derived("study.toml"))
-        for setting in (f"model.path={MODEL}", "model.weight_scale=0.045"):
-            self.assertFalse({"training.recipe", "model.matrix_scales"} & self.derived("study.toml", setting))
 
     def test_init_writes_the_scales_and_wrong_ones_are_measured_again(self) -> None:
         self.succeed("init", "--model=model", "--notes=notes.jsonl", "--epsilon=8", "--patients=400", "--practice",

@@ -33,8 +33,8 @@ CONCEPTS = ("concept_id,concept_name,domain_id,vocabulary_id,concept_class_id,st
             "13,Pain,Drug,Own,Brand,S,P,19700101,20991231,\n").replace(",", "\t")
 CONFIG = """run.seed = 1
 model.path = "encoder"
-task = {type = "extraction", kinds = ["finding"]}
-training = {recipe = 2, effort = "quick"}
+task = {type = "extraction", kinds = ["finding"], tagging = "words"}
+training = {effort = "quick"}
 privacy = {noise_multiplier = 0, budget = inf, patients = 40, ledger = "run"}
 encryption.oracle = "plain-fp32"
 hospital = [{name = "a", notes = "notes.jsonl"}]

@@ -49,7 +49,7 @@ class Quotes(ProgramTest):
         self.assertIn("lack the adapter's sentence selector", errors)
         self.assertIn("--quote-threshold 1", (self.folder / "copy/README.md").read_text())
         self.succeed("train", "study.toml", "--set=run.name=next", "--set=adapter.start=copy", "--set=run.rounds=1",
-                     "--set=training.recipe=5", "--set=training.learning_rate=0")
+                     "--set=training.learning_rate=0")
         checkpoint = max((self.folder / "runs/study/global").iterdir())
         for adapter in ("copy", "runs/next/adapter", str(checkpoint)):
             self.assertIn(QUOTE, self.answer(ILL, adapter=adapter), adapter)

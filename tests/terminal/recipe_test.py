@@ -36,7 +36,7 @@ class Recipe(ProgramTest):
         self.assertTrue(all(row["reason"] for row in rows), rows)
         return {row["key"]: row["value"] for row in rows}
 
-    def test_all_versions_give_a_decoder_these_values_for_good(self) -> None:
+    def test_a_decoder_gets_these_values_whichever_number_its_file_has(self) -> None:
         self.init(notes=NOTES[:3], patients=1000)
         self.assertIn("recipe = 8", (self.folder / "study.toml").read_text())
         expected = {"run.rounds": "24", "run.steps_per_round": "1", "privacy.sampling_rate": "0.125",
@@ -44,9 +44,8 @@ class Recipe(ProgramTest):
                     "training.warmup_steps": "3", "training.learning_rate": "0.009", "training.schedule": "linear"}
         derived = self.derived()
         self.assertEqual({key: derived[key] for key in expected}, expected)
-        self.assertEqual(derived.pop("simulation.evaluate_every"), "3")
-        for version in (1, 2, 3):
-            self.assertEqual(self.derived(f"training.recipe={version}"), derived)
+        self.assertEqual(derived["simulation.evaluate_every"], "3")
+        self.assertEqual(self.derived("training.recipe=1"), derived)
 
     def test_extraction_at_a_large_hospital_takes_twice_the_steps_in_the_same_time(self) -> None:
         self.init(notes=[SOURCE / "data/extraction/st-anna.jsonl"], patients=2000)

@@ -49,7 +49,7 @@ CHANGES: dict[str, tuple[object, Settings]] = {
     "privacy.final_clip": (0.2, CLIP_STEPS),
     "aggregation.strategy": ("fedavgm", {}), "aggregation.learning_rate": (0.1, FEDADAM),
     "aggregation.momentum": (0.5, {"aggregation.strategy": "fedavgm"}), "aggregation.beta1": (0.5, FEDADAM),
-    "aggregation.beta2": (0.5, FEDADAM), "aggregation.tau": (0.1, FEDADAM), "aggregation.variant": ("flower", FEDADAM),
+    "aggregation.beta2": (0.5, FEDADAM), "aggregation.tau": (0.1, FEDADAM),
     "aggregation.proximal": (1, {"aggregation.strategy": "fedprox"}),
     "aggregation.norm_bound": (0.01, {"aggregation.strategy": "norm-bound"}),
     "aggregation.trim": (0.4, {"aggregation.strategy": "trimmed-mean"}),

@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "federation/common/site_messages.hpp"
+#include "federation/common/stored_settings.hpp"
 
 namespace hippocrypt::federation {
 namespace run_settings_test {
@@ -127,6 +128,48 @@ TEST(RunSettingsTest, ComparesValuesByTheirMeaning) {
   EXPECT_TRUE(resumes_after(config, "privacy.delta", "0.00001"));
   EXPECT_FALSE(resumes_after(config, "privacy.delta", "0.000010000001"));
   EXPECT_FALSE(resumes_after(config, "hospital.name", "7.0"));
+}
+
+TEST(RunSettingsTest, AStoredListGivesBackEveryKindOfValue) {
+  FederationConfig began = sample();
+  began.run.rounds = 7;
+  began.privacy.noise_multiplier = 1.0 / 3;
+  began.adapter.mode = AdapterMode::lora;
+  began.adapter.targets = {"q", "v"};
+  began.task.type = "generation";
+  began.task.instruction = "Say \"why\".";
+  began.task.example_inputs = {"a,\n\"b\"", "\\"};
+  began.secagg.enabled = false;
+  began.dp_forward.emplace().clip = 2;
+  began.evaluation.noise_multiplier = 4;
+  FederationConfig now = sample();
+  now.head.output_tokens = 768;  // The list leaves out a default.
+  now.task.reading = 2;
+  restore_settings(agreed_settings(began), now);
+  EXPECT_EQ(agreed_settings(now), agreed_settings(began));
+}
+
+TEST(RunSettingsTest, AnInvalidOrShortenedValueIsNotRestored) {
+  FederationConfig began = sample(), now = sample();
+  began.run.rounds = 0;
+  began.task.instruction.assign(2 * max_text_bytes, 'a');
+  restore_settings(federation_settings(began), now);
+  EXPECT_EQ(federation_settings(now), federation_settings(sample()));
+}
+
+TEST(RunSettingsTest, ARetiredKeyOfAStoredListIsPassedOver) {
+  auto began = federation_settings(sample());
+  began.push_back({"aggregation.variant", "flower"});
+  EXPECT_TRUE(check_same_settings(began, federation_settings(sample())));
+}
+
+TEST(RunSettingsTest, PartiesCompareTheNoiseOfTheirEvaluation) {
+  FederationConfig config = sample();
+  config.evaluation.noise_multiplier = 4;
+  const Welcome welcome{"run", agreed_settings(config), {}};
+  EXPECT_TRUE(check_settings(welcome, config));
+  config.evaluation.noise_multiplier = 3;
+  EXPECT_FALSE(check_settings(welcome, config));
 }
 
 TEST(RunSettingsTest, ListsOfOtherVersionsAreNoMatch) {

@@ -1,5 +1,5 @@
-// Strategies with moments, against values computed by a few lines of Python from the papers'
-// formulas.
+// Strategies with moments, against values computed by a few lines of Python from the formulas of
+// Flower.
 
 #include <gtest/gtest.h>
 
@@ -20,9 +20,11 @@ const std::vector<float> start{0.5F, -1.0F, 0.0F};
 
 std::vector<Contributions> three_rounds() {
   const std::vector<std::uint32_t> weights{3, 1};
-  return {contributions_of({{0.1F, -0.2F, 0.0F}, {0.3F, 0.2F, 0.04F}}, weights),
-          contributions_of({{-0.2F, 0.1F, 0.01F}, {0.0F, 0.1F, 0.02F}}, weights),
-          contributions_of({{0.05F, 0.4F, 0.0F}, {0.01F, -0.4F, 0.0F}}, weights)};
+  std::vector rounds{contributions_of({{0.1F, -0.2F, 0.0F}, {0.3F, 0.2F, 0.04F}}, weights),
+                     contributions_of({{-0.2F, 0.1F, 0.01F}, {0.0F, 0.1F, 0.02F}}, weights),
+                     contributions_of({{0.05F, 0.4F, 0.0F}, {0.01F, -0.4F, 0.0F}}, weights)};
+  for (std::uint32_t i = 0; i < rounds.size(); ++i) rounds[i].round = i + 1;
+  return rounds;
 }
 
 std::vector<float> run(Strategy& strategy, std::size_t first = 0,
@@ -48,13 +50,13 @@ FedAvgM fed_avg_m(double learning_rate, double momentum) {
   return strategy_with<FedAvgM>({.learning_rate = learning_rate, .momentum = momentum});
 }
 
-TEST(FedOptTest, FollowsAlgorithmTwo) {
+TEST(FedOptTest, FollowsFlower) {
   auto adagrad = fed_opt(StrategyKind::fedadagrad);
-  expect_near(run(adagrad), {0.540086314, -0.945311401, 0.051008636});
+  expect_near(run(adagrad), {0.540575367, -0.945897429, 0.068048024});
   auto adam = fed_opt(StrategyKind::fedadam);
-  expect_near(run(adam), {0.540442787, -0.970071333, 0.012781757});
+  expect_near(run(adam), {0.533194149, -0.995734036, 0.015039538});
   auto yogi = fed_opt(StrategyKind::fedyogi);
-  expect_near(run(yogi), {0.540432271, -0.970373269, 0.012712988});
+  expect_near(run(yogi), {0.545589711, -0.983432723, 0.023673258});
 }
 
 TEST(FedAvgMTest, AddsItsVelocity) {
