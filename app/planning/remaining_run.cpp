@@ -6,7 +6,6 @@
 #include "app/records/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "federation/client/evaluation/private_evaluator.hpp"
-#include "federation/client/state/durable_rounds.hpp"
 #include "federation/client/state/step_allowance.hpp"
 #include "federation/client/state/step_journal.hpp"
 #include "federation/common/run_name.hpp"
@@ -21,15 +20,13 @@ Result<federation::RunProgress> progress_in(const std::filesystem::path& run,
   const auto own = run / "hospitals" / hospital;
   const bool trains_alone = is_there(run / "checkpoints");
   federation::RunProgress progress{federation::StepJournal::steps_kept(
-      (trains_alone ? run / "checkpoints" : own) / "steps.journal")};
+      (trains_alone ? run / "checkpoints" : own) / federation::step_journal_file)};
   HIPPOCRYPT_TRY(progress.scored_round, federation::PrivateEvaluator::last_round(own));
   HIPPOCRYPT_TRY(const auto allowance, federation::StepAllowance::load(own));
   if (allowance) {
     progress.steps += allowance->forfeited_from(progress.steps);
     const std::uint64_t lost = std::max(allowance->next_step(), progress.steps) - progress.steps;
     progress.repeats = allowance->repeats_left() - lost;
-  } else if (trains_alone || federation::DurableRounds::is_begun(own)) {
-    progress.repeats.reset();
   }
   return progress;
 }

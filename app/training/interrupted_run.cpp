@@ -49,14 +49,21 @@ std::set<std::filesystem::path> earlier_folders(const IntendedRun& run,
 
 }  // namespace
 
-void keep_begun_rules(const std::filesystem::path& folder, federation::FederationConfig& config) {
-  restore_reading(folder, config);
-  if (const auto record = federation::load_run_record(folder))
-    config.training.takes_first_heldout = !record->samples_heldout;
-  for (const std::string& hospital : config.hospital_names()) {
-    const auto kept = kept_settings(folder, hospital);
-    if (kept && !kept->empty()) return federation::keep_begun_recipe(*kept, config);
-  }
+Status check_can_resume(const std::filesystem::path& folder) {
+  const auto record = federation::load_run_record(folder);
+  if (!record || !record->release.empty() || record->status == federation::RunStatus::finished)
+    return {};
+  // Of the releases that did not record their number, only the last kept allowances.
+  const auto hospitals = folder_entries(folder / "hospitals");
+  const auto has_allowance = [](const std::filesystem::path& hospital) {
+    const auto allowance = federation::StepAllowance::load(hospital);
+    return allowance && *allowance;
+  };
+  if (!hospitals.empty() && std::ranges::all_of(hospitals, has_allowance)) return {};
+  return Error{Errc::unsupported,
+               fmt::format("release 0.1.0 began this run, and this release cannot continue it, so "
+                           "nothing is charged; keep its model with `hippocrypt finish {}`",
+                           shell_word(folder.string()))};
 }
 
 std::optional<std::filesystem::path> find_interrupted(const IntendedRun& run,

@@ -1,14 +1,15 @@
 #pragma once
-// Lets an interrupted run resume by the rules that it began with, and keeps a repeated command from
-// spending the budget that it still needs.
+// Says whether an interrupted run can resume, and keeps a repeated command from spending the budget
+// that it still needs.
 
 #include "app/records/runs/invocation.hpp"
 #include "app/training/before_charging.hpp"
 
 namespace hippocrypt::app {
 
-/// Gives `config` the recipe, the held-out sample and the reading of the run in `folder`.
-void keep_begun_rules(const std::filesystem::path& folder, federation::FederationConfig& config);
+/// Refuses a run that was begun before runs had a StepAllowance. Its noise and its tokens may
+/// differ from those that its settings give today. Errors: unsupported.
+Status check_can_resume(const std::filesystem::path& folder);
 
 /// Returns the folder of a stopped run of any name that has the same settings and notes, and has
 /// charged a privacy account. It may be in `runs`, or wherever the ledger home has recorded it.

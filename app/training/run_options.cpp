@@ -7,7 +7,6 @@
 
 #include <algorithm>
 
-#include "app/training/train_checkpoints.hpp"
 #include "base/text_table.hpp"
 #include "federation/common/run_record.hpp"
 
@@ -40,6 +39,11 @@ Status check_run_options(const RunRequest& request, const RunOptions& options) {
                  "privacy.internal is for `train` only, because an update without noise must not "
                  "leave its hospital; use `train`, with --hospital NAME if there are several"};
   }
+  if (request.config.evaluation.only && kind == RunKind::train) {
+    return Error{Errc::invalid_config,
+                 "`train` cannot run with evaluation.only or evaluation.count; use `simulate` "
+                 "for a private result, or `eval` for an exact one"};
+  }
   if (!options.from_adapter.empty() && (kind != RunKind::simulate || !options.resume.empty())) {
     return Error{
         Errc::invalid_config,
@@ -56,23 +60,6 @@ Status check_run_options(const RunRequest& request, const RunOptions& options) {
   }
   if (kind != RunKind::join) HIPPOCRYPT_TRY_VOID(check_server_place(request));
   return check_metrics(options.metrics);
-}
-
-Status check_training_evaluation(federation::FederationConfig& config,
-                                 const std::optional<std::filesystem::path>& resumed,
-                                 RunChannel& channel) {
-  if (config.evaluation.only) {
-    return Error{Errc::invalid_config,
-                 "`train` cannot run with evaluation.only or evaluation.count; use `simulate` "
-                 "for a private result, or `eval` for an exact one"};
-  }
-  // Earlier releases left the section out, and their runs must resume as they began.
-  if (config.evaluation.is_enabled() && resumed && began_without_evaluation(*resumed)) {
-    config.evaluation = {};
-    channel.note(Notice::warning("evaluation_skipped",
-                                 "this run began without [evaluation], and resumes without it"));
-  }
-  return {};
 }
 
 Result<std::size_t> hospital_to_train(const RunRequest& request, const RunOptions& options,

@@ -1,7 +1,6 @@
 #pragma once
 // Checks the options of a run against its kind.
 
-#include "app/training/run_channel.hpp"
 #include "app/training/start_run.hpp"
 
 namespace hippocrypt::app {
@@ -13,10 +12,5 @@ Status check_run_options(const RunRequest& request, const RunOptions& options);
 /// Errors: invalid_config, those of load_run_record.
 Result<std::size_t> hospital_to_train(const RunRequest& request, const RunOptions& options,
                                       const std::optional<std::filesystem::path>& resumed);
-
-/// Refuses an [evaluation] that `train` cannot run, and drops one that a resumed run began without.
-Status check_training_evaluation(federation::FederationConfig& config,
-                                 const std::optional<std::filesystem::path>& resumed,
-                                 RunChannel& channel);
 
 }  // namespace hippocrypt::app

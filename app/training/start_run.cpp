@@ -103,9 +103,10 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(federation::check_engine(config()));
     HIPPOCRYPT_TRY(server_site_, load_remote_server(config()));
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
-    if (resumed_) keep_begun_rules(*resumed_, request_.config);
-    if (request_.kind == RunKind::train)
-      HIPPOCRYPT_TRY_VOID(check_training_evaluation(request_.config, resumed_, channel_));
+    if (resumed_) {
+      HIPPOCRYPT_TRY_VOID(check_can_resume(*resumed_));
+      restore_reading(*resumed_, request_.config);
+    }
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
     const auto runs = request_.site ? request_.site->hospital.folder : options_.runs;
     take_account_limits(request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
@@ -243,7 +244,8 @@ class RunStarter {
     std::filesystem::remove(folder / verdict_file, ignored);
     // A simulation resumes with its saved overrides, so those of one resumption must not stay.
     const bool is_saved = request_.kind == RunKind::simulate && resumed_;
-    if (request_.written && !is_saved) HIPPOCRYPT_TRY_VOID(request_.written->save(folder));
+    if (request_.written && !is_saved)
+      HIPPOCRYPT_TRY_VOID(request_.written->save(folder, config()));
     if (!request_.invocation || is_saved) return {};
     return save_invocation(folder, *request_.invocation);
   }

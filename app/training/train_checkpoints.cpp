@@ -6,9 +6,7 @@
 #include "base/file.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/task_windows.hpp"
-#include "federation/client/data/text_beginning.hpp"
 #include "federation/common/run_record.hpp"
-#include "federation/common/setting_spellings.hpp"
 #include "model/core/model_fingerprint.hpp"
 
 namespace hippocrypt::app {
@@ -16,10 +14,6 @@ namespace {
 
 bool is_of_evaluation(const federation::Setting& setting) {
   return setting.key.starts_with("evaluation.");
-}
-
-Result<federation::Checkpoint> newest_checkpoint(const std::filesystem::path& folder) {
-  return federation::CheckpointStore{folder / "checkpoints", 1}.load_latest();
 }
 
 /// Whether the run can go on with `settings` and has something left to do. Errors: mismatch.
@@ -54,35 +48,30 @@ Result<TrainingStart> training_start(const TrainOptions& options,
                                      const model::ModelBundle& bundle) {
   const federation::FederationConfig& config = options.config;
   federation::Checkpoint state;
-  federation::TextCodec codec = federation::text_codec(bundle);
   if (options.resume) {
-    HIPPOCRYPT_TRY(state, newest_checkpoint(*options.resume));
-    federation::keep_text_beginning(state.settings, codec);
+    const federation::CheckpointStore store{*options.resume / "checkpoints", 1};
+    HIPPOCRYPT_TRY(state, store.load_latest());
   }
-  HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.hospital, codec, bundle.model.config,
-                                            options.resources.notes.get()));
+  HIPPOCRYPT_TRY(auto plan,
+                 make_local_plan(config, options.hospital, federation::text_codec(bundle),
+                                 bundle.model.config, options.resources.notes.get()));
   auto settings = federation::run_settings(config, options.hospital);
   const Hash256 weights = bundle.part ? model_identity(bundle.part->weights, bundle.model.client)
                                       : model_identity(bundle);
-  settings.push_back(weights_setting(config, weights, state.settings));
+  settings.push_back(federation::weights_setting(weights));
   settings.push_back({federation::notes_content_key, to_hex(plan.data.fingerprint)});
   if (config.task.is_declared()) settings.push_back(federation::windows_setting(plan.data.train));
-  std::ranges::copy(federation::text_beginning(codec), std::back_inserter(settings));
   if (config.evaluation.is_enabled())
     std::ranges::copy_if(federation_settings(config), std::back_inserter(settings),
                          is_of_evaluation);
   if (const auto& notes = options.resources.notes)
     notes->restore_fingerprints(options.hospital, settings);
-  if (options.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(options, state, settings));
-  // The journal of steps is bound to the spelling with which the run began.
-  federation::adopt_spellings(state.settings, settings);
-  state.settings = std::move(settings);
+  if (options.resume) {  // The journal of steps is bound to the list with which the run began.
+    HIPPOCRYPT_TRY_VOID(check_checkpoint(options, state, settings));
+  } else {
+    state.settings = std::move(settings);
+  }
   return TrainingStart{std::move(state), std::move(plan)};
-}
-
-bool began_without_evaluation(const std::filesystem::path& folder) {
-  const auto checkpoint = newest_checkpoint(folder);
-  return checkpoint && std::ranges::none_of(checkpoint->settings, is_of_evaluation);
 }
 
 }  // namespace hippocrypt::app

@@ -16,7 +16,4 @@ struct TrainingStart {
 /// make_local_plan and CheckpointStore::load_latest; mismatch (other settings, or no step is left).
 Result<TrainingStart> training_start(const TrainOptions& options, const model::ModelBundle& bundle);
 
-/// Returns whether the run in `folder` has a checkpoint whose settings lack [evaluation].
-bool began_without_evaluation(const std::filesystem::path& folder);
-
 }  // namespace hippocrypt::app

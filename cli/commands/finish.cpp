@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iostream>
-#include <stop_token>
-
 #include "app/common/text_wrap.hpp"
 #include "app/records/report/reported_view.hpp"
 #include "app/records/runs/brief_summary.hpp"
@@ -14,44 +11,20 @@
 #include "cli/commands/commands.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
-#include "hippocrypt/run.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 struct FinishFlags {
   std::string run;
+  std::string model;
   bool json = false;
 };
 
-/// Resumes the run, which applies its journal, and stops it before it takes a new step.
-Status apply_journal(const std::filesystem::path& folder) {
-  HIPPOCRYPT_TRY(const Run run, Run::open(folder));
-  HIPPOCRYPT_TRY(const Config config, run.config());
-  std::stop_source stop;
-  RunOptions options{.resume = folder.string(), .stop = stop.get_token()};
-  options.on_event = [&stop](const Event& event) {
-    if (std::holds_alternative<events::RunStart>(event)) stop.request_stop();
-  };
-  const auto resumed = hippocrypt::train(config, options);
-  return resumed || stop.stop_requested() ? Status{} : resumed.error();
-}
-
 Status finish_and_print(const FinishFlags& flags) {
   HIPPOCRYPT_TRY(const auto folder, app::find_run(flags.run));
-  const std::uint64_t steps = app::steps_after_checkpoint(folder);
-  const bool has_journal = steps > 0 && !federation::is_claimed(folder);
-  if (const Status applied = has_journal ? apply_journal(folder) : Status{}; !applied) {
-    print_notice(Notice::warning(
-        "steps_left_out",
-        fmt::format("the model lacks the {} steps after its last checkpoint, which only a run that "
-                    "can resume applies: {}",
-                    steps, applied.error().detail)));
-  }
-  // A run whose journal held its last step has now finished by itself.
+  HIPPOCRYPT_TRY_VOID(app::finish_run(folder, flags.model, print_notice));
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
-  if (!has_journal || record.status != federation::RunStatus::finished)
-    HIPPOCRYPT_TRY_VOID(app::finish_run(folder, print_notice));
   HIPPOCRYPT_TRY(const app::StoredResult result, app::read_result(folder));
   std::string text = brief_summary(result);
   if (app::has_no_ledgers(record)) {
@@ -71,6 +44,7 @@ void add_finish(CLI::App& app, int& exit_code) {
       *app.add_subcommand("finish", "End a stopped run where it stands, and keep its model");
   auto& flags = set_work<FinishFlags>(command, finish_and_print, exit_code);
   add_required(command, "run", flags.run, "Name or folder of the run");
+  command.add_option("--model", flags.model, "Base model of the run, if it has moved");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "Writes the model of the last completed round, or of an earlier one that the run has found\n"

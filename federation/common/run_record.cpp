@@ -78,7 +78,6 @@ RunRecord record_from(const json& value) {
   record.release = value.value("release", std::string{});
   record.cohorts = value.value("cohorts", record.cohorts);
   record.kept_round = value.value("kept_round", record.kept_round);
-  record.samples_heldout = value.value("samples_heldout", false);
   record.sharing = read_sharing(value);
   require_json(!record.sharing.is_shared() ||
                record.sharing.colluders < record.sharing.contributors);
@@ -121,7 +120,6 @@ Status save_run_record(const std::filesystem::path& run_folder, const RunRecord&
   if (!record.release.empty()) value["release"] = record.release;
   if (!record.cohorts.empty()) value["cohorts"] = record.cohorts;
   if (record.kept_round > 0) value["kept_round"] = record.kept_round;
-  if (record.samples_heldout) value["samples_heldout"] = true;
   write_sharing(value, record.sharing);
   if (record.dp_forward) forward_fields(JsonFieldWriter{value["dp_forward"]}, *record.dp_forward);
   for (const HospitalRecord& hospital : record.hospitals) {
@@ -182,7 +180,6 @@ RunRecord start_record(const FederationConfig& config, std::span<const HospitalC
   record.run = run_folder.filename().string();
   const auto begun = load_run_record(run_folder);
   record.release = begun ? begun->release : HIPPOCRYPT_VERSION;
-  record.samples_heldout = !config.training.takes_first_heldout;
   record.oracle = config.encryption.backend_name();
   record.delta = config.privacy.delta;
   record.rounds_planned = config.training_rounds();

@@ -62,8 +62,6 @@ struct RunRecord {
   std::vector<std::string> cohorts = {};  ///< that it charges; empty: the first
   /// The adapter and the hospitals' `loss_after` are those of this round; 0: of the last one.
   std::uint32_t kept_round = 0;
-  /// Its held-out loss covers a random sample. In runs of earlier releases, it has the first notes.
-  bool samples_heldout = false;
 };
 
 /// Whether JSON can hold a path that will be read back. Errors: invalid_config (it is not UTF-8).

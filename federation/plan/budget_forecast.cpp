@@ -113,14 +113,14 @@ Status forecast_evaluations(const EvaluationConfig& evaluation, std::uint32_t ro
 
 /// Takes the account after the forecast's charges.
 double worst_epsilon(const BudgetForecast& forecast, const privacy::DpAccount& account,
-                     privacy::LedgerAccountant worst, std::optional<std::uint64_t> repeats) {
+                     privacy::LedgerAccountant worst, std::uint64_t repeats) {
   const double limit = std::max(forecast.budget, forecast.after.epsilon);
   // What a short budget pays for depends on the rounds that the hospital takes part in.
-  if (!repeats || !forecast.covers_run() || !forecast.covers_evaluations()) return limit;
-  if (*repeats == 0 || forecast.steps == 0) return forecast.after.epsilon;
+  if (!forecast.covers_run() || !forecast.covers_evaluations()) return limit;
+  if (repeats == 0 || forecast.steps == 0) return forecast.after.epsilon;
   // An entry for all steps has the least noise of a schedule.
   auto wasted = account.entry(0, 0, account.params().noise_schedule.steps, account.params().clip);
-  wasted.steps = *repeats;
+  wasted.steps = repeats;
   worst.add(wasted);
   return std::clamp(worst.spent(forecast.delta).epsilon, forecast.after.epsilon, limit);
 }
@@ -128,17 +128,16 @@ double worst_epsilon(const BudgetForecast& forecast, const privacy::DpAccount& a
 /// Either budget may be infinite, so both figures are also bounded by all that the run asks for.
 /// `worst` holds the forecast's charges, and the evaluations that did not fit.
 void bound_both_epsilons(privacy::LedgerAccountant worst, privacy::LedgerEntry round,
-                         std::optional<std::uint64_t> repeats, BudgetForecast& out) {
+                         std::uint64_t repeats, BudgetForecast& out) {
   out.collusion_at_most = out.collusion_after;
   if (!out.collusion_at_most) return;
   privacy::Collusion& second = *out.collusion_at_most;
   round.steps *= out.rounds_wanted - out.rounds;
-  if (out.rounds_wanted > 0) round.steps += repeats.value_or(0);
+  if (out.rounds_wanted > 0) round.steps += repeats;
   if (round.steps > 0) worst.add(round);
-  const double asked = repeats ? worst.collusion(out.delta).value_or(second).epsilon : HUGE_VAL;
+  const double asked = worst.collusion(out.delta).value_or(second).epsilon;
   second.epsilon = std::max(second.epsilon, std::min(asked, second.budget));
-  if (repeats)
-    out.at_most = std::clamp(worst.spent(out.delta).epsilon, out.after.epsilon, out.at_most);
+  out.at_most = std::clamp(worst.spent(out.delta).epsilon, out.after.epsilon, out.at_most);
 }
 
 /// Returns the forecast with the most that one cohort may reach, after crashes and missed rounds.
@@ -213,7 +212,6 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   out.delta_total = account.delta_total();
   out.budget = account.budget();
   out.steps = account.steps() - out.steps_before;
-  out.limits_waste = progress.repeats.has_value();
   const BudgetForecast planned = out;
   for (const privacy::CohortAccount& cohort : account.cohorts()) {
     const BudgetForecast own = with_bounds(planned, account, cohort, run, progress,
@@ -242,7 +240,6 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
     HIPPOCRYPT_TRY(own, run_notes.of(hospital));
   }
   auto params = configured_params(config, hospital, own != nullptr && own->is_capped());
-  if (!progress.repeats) keep_earlier_noise(config, params);
   params.split = needs_split ? charged_split(config, *own) : privacy::PatientSplit::of_run;
   return forecast_budget(config.run, config.privacy.unit, params, before, progress,
                          config.evaluation);
@@ -250,16 +247,10 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
 
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
   const std::string subject = privacy::spending_subject(hospital, forecast.cohorts);
-  const auto takes = [&](double after) {
-    return fmt::format(
-        "{}: this run takes its {}", subject,
-        privacy::spending_range({forecast.before.epsilon, forecast.collusion_before}, after));
-  };
-  if (!forecast.limits_waste && std::isfinite(forecast.after.epsilon)) {
-    return takes(forecast.after.epsilon) + privacy::collusion_suffix(forecast.collusion_after) +
-           "; an earlier release began it, so every further crash may add a batch";
-  }
-  std::string text = takes(forecast.at_most);
+  std::string text =
+      fmt::format("{}: this run takes its {}", subject,
+                  privacy::spending_range({forecast.before.epsilon, forecast.collusion_before},
+                                          forecast.at_most));
   const std::string planned = privacy::spent_cell({forecast.after.epsilon});
   if (planned != privacy::spent_cell({forecast.at_most}))
     text += fmt::format(" at most ({} if it goes as planned)", planned);

@@ -35,7 +35,6 @@ struct BudgetForecast {
   std::uint64_t steps = 0;          ///< that the run takes
   std::uint32_t rounds_wanted = 0;  ///< that the run still has to do
   bool is_replace_one = false;      ///< privacy.patients cuts, so the steps cost more
-  bool limits_waste = true;         ///< false for a run that an earlier release began
   std::uint32_t evaluations = 0, evaluations_wanted = 0;  ///< as `rounds` and `rounds_wanted`
   /// These accompany `before`, `after` and `at_most`.
   std::optional<privacy::Collusion> collusion_before = {}, collusion_after = {},
@@ -65,10 +64,9 @@ struct RunProgress {
   std::uint64_t steps = 0;                           ///< that will not be charged, or not again
   const privacy::LedgerEntry* last_entry = nullptr;  ///< null: it has charged nothing
   std::uint32_t scored_round = 0;                    ///< the last round with an evaluation
-  /// Counts the batches that further crashes may waste. An earlier release set no limit.
-  std::optional<std::uint64_t> repeats = spare_steps;
-  const EvaluationConfig* count = nullptr;     ///< that is still to be charged before the run
-  std::span<const ReservedRun> reserved = {};  ///< These runs count as if they had ended.
+  std::uint64_t repeats = spare_steps;               ///< batches that further crashes may waste
+  const EvaluationConfig* count = nullptr;           ///< that is still to be charged before the run
+  std::span<const ReservedRun> reserved = {};        ///< These runs count as if they had ended.
 };
 
 /// Plays the rest of the run, after `before`. Errors: mismatch (rows of another

@@ -51,11 +51,6 @@ struct ChatStyle {
   struct ThinkingPrompts {
     std::string by_default, on, off;
   };
-  /// A format that is chosen by the marker tokens in a template's text alone.
-  struct ByMarkers {
-    ChatFormat format = ChatFormat::chatml;
-    std::string default_system;
-  };
 
   ChatFormat format = ChatFormat::chatml;
   /// The system message of conversations that begin without one; empty: none.
@@ -65,8 +60,6 @@ struct ChatStyle {
   ThinkingPrompts thinking{"", "", std::string{empty_thinking}};
   /// Why no conversation is rendered, if neither the format nor `own` can.
   std::string refusal{};
-  /// How earlier releases read the template, if differently. Runs that they began keep it.
-  std::optional<ByMarkers> earlier{};
 
   std::shared_ptr<const ChatTemplate> own{};  ///< It is null if the template cannot be rendered.
   bool uses_own = false;                      ///< `own` takes the place of the format.

@@ -92,13 +92,9 @@ std::optional<ChatStyle> detect_chat_style(std::string_view chat_template) {
   std::optional<ChatStyle> found = marked && is_go_template(chat_template)
                                        ? go_style(chat_template, *marked)
                                        : probe_chat_template(chat_template);
-  if (!marked) return found;
-  ChatStyle style = found.value_or(*marked);
-  if (!found) style.refusal = "no built-in format renders as the model's chat template does";
-  if (!found || style.format != marked->format || style.system_in_last_turn ||
-      style.default_system != marked->default_system) {
-    style.earlier = ChatStyle::ByMarkers{marked->format, marked->default_system};
-  }
+  if (found || !marked) return found;
+  ChatStyle style = *marked;
+  style.refusal = "no built-in format renders as the model's chat template does";
   return style;
 }
 

@@ -9,7 +9,7 @@ TokenIds TextCodec::beginning() const {
   const auto& prefix = tokenizer.parts().prefix;
   // Our own vocabularies say nothing of their <|bos|>, but the models were pretrained with it.
   const bool is_own = prefix.empty() && tokenizer.special("<|bos|>");
-  if (!begins_as_config && !is_own) return prefix;
+  if (!is_own) return prefix;
   if (!special.bos) return {};
   return {static_cast<model::TokenId>(*special.bos)};
 }

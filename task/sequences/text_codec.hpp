@@ -19,9 +19,7 @@ struct TextCodec {
   model::SpecialTokenIds special;
   std::optional<model::ChatStyle> chat = {};  ///< of conversations; nothing: unknown
   bool deidentify = false;                    ///< what identifies patients is masked first
-  /// Texts begin with special.bos, whatever the tokenizer puts before them (text_beginning.hpp).
-  bool begins_as_config = false;
-  TokenMemo* memo = nullptr;  ///< null: every text is tokenised
+  TokenMemo* memo = nullptr;                  ///< null: every text is tokenised
   /// If it is declared, documents become windows with their answers, and a unit keeps them all.
   TaskConfig task = {};
   bool is_encoder = false;  ///< the task is answered by a head

@@ -181,21 +181,17 @@ TEST_F(TrainCrashTest, HoweverOftenItIsKilledItEndsAtItsBoundAndItsForecast) {
   EXPECT_NEAR(spent, planned, 2e-5);
 }
 
-TEST_F(TrainCrashTest, ARunOfAnEarlierReleaseKeepsItsNoiseAndRepeatsEveryLostStep) {
-  tiny_.config.derived.push_back({"privacy.noise_multiplier", "", ""});
-  tiny_.config.privacy.patients = 2;
-  tiny_.config.privacy.epsilon = 1;
-  tiny_.config.privacy.budget = std::numeric_limits<double>::infinity();
+TEST_F(TrainCrashTest, ARunWithoutItsAllowanceChargesNothingMore) {
   fatal_ = LotStage::drawn;
   ASSERT_TRUE(train_in_child(false, never));
   ASSERT_TRUE(std::filesystem::remove(ledger().replace_filename("allowance.state")));
-  for (int kill = 0; kill < 3; ++kill) ASSERT_TRUE(train_in_child(true, never));
-  fatal_.reset();
-  ASSERT_FALSE(train_in_child(true, never));
-  EXPECT_EQ(account().charged, needed + 4);
-  const auto charged = privacy::Ledger::open(ledger()).value();
-  EXPECT_GT(charged.rows().front().entry.noise_multiplier, tiny_.config.privacy.noise_multiplier);
-  EXPECT_EQ(charged.rows().back().entry.noise_multiplier, tiny_.config.privacy.noise_multiplier);
+  TrainOptions options;
+  options.config = tiny_.config;
+  options.resume = run_folder();
+  const auto resumed = train_hospital(options);
+  ASSERT_FALSE(resumed);
+  EXPECT_TRUE(resumed.error().detail.contains("hippocrypt finish")) << resumed.error().detail;
+  EXPECT_EQ(account().charged, 1U);
 }
 
 // Planted bug: a restored checkpoint brings its ledger back, too.

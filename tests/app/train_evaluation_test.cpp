@@ -2,6 +2,7 @@
 
 #include "app/api/resolve_config.hpp"
 #include "app/training/train_run.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/app/study_fixture.hpp"
@@ -27,6 +28,20 @@ class TrainEvaluationTest : public StudyTest {
   }
   static std::string weights(const std::filesystem::path& run) {
     return read_bytes(run / "adapter/adapter_model.safetensors");
+  }
+
+  /// Returns the events of rounds that have been heard, and forgets all events.
+  std::string take_rounds() {
+    std::string text;
+    for (const auto& part : all_of<events::Hospital>(heard_))
+      text +=
+          fmt::format("{} {} in {}, step {}; ", part.hospital, part.status, part.round, part.steps);
+    for (const auto& round : all_of<events::Round>(heard_))
+      text += fmt::format("{} {} with {}; ", round.round, round.outcome, round.contributed.size());
+    for (const auto& end : all_of<events::RunEnd>(heard_))
+      text += fmt::format("{} after {}, {} failing", end.status, end.rounds, end.failing.size());
+    heard_.clear();
+    return text;
   }
 
   /// Trains until the step of `round`, and makes the next run resume from there.
@@ -64,7 +79,12 @@ class TrainEvaluationTest : public StudyTest {
 
 TEST_F(TrainEvaluationTest, IsChargedLikeAFederationOfOne) {
   const auto trained = succeeded(train(study(1, scored_), options_));
+  const std::string rounds = take_rounds();
   const auto simulated = succeeded(hippocrypt::simulate(study(1, scored_), options_));
+  EXPECT_THAT(rounds, testing::EndsWith("3 closed with 1; finished after 3, 0 failing"));
+  EXPECT_EQ(take_rounds(), rounds);
+  EXPECT_FALSE(
+      succeeded(federation::read_statement(trained.folder() / "adapter")).has_unknown_origin);
   EXPECT_EQ(charges(trained.folder()), all_charges_);
   EXPECT_EQ(charges(simulated.folder()), all_charges_);
   EXPECT_EQ(history(trained.folder()).rounds.size(), 4U);
@@ -73,6 +93,7 @@ TEST_F(TrainEvaluationTest, IsChargedLikeAFederationOfOne) {
 
 TEST_F(TrainEvaluationTest, ResumesWithoutASecondCharge) {
   for (const std::uint32_t round : {1U, 2U, 3U}) stop_in(round, study(1, scored_));
+  EXPECT_THAT(take_rounds(), testing::EndsWith("interrupted after 3, 0 failing"));
   EXPECT_THAT(train(study(1, {"run.rounds=3"}), options_).error().detail,
               HasSubstr("evaluation.epsilon"));
   const std::string file = "runs/study/checkpoints/evaluations.state", state = read(file);
@@ -89,11 +110,10 @@ TEST_F(TrainEvaluationTest, ResumesWithoutASecondCharge) {
   EXPECT_EQ(charges(run), all_charges_);
 }
 
-TEST_F(TrainEvaluationTest, ARunThatBeganWithoutItResumesWithoutIt) {
+TEST_F(TrainEvaluationTest, ARunThatBeganWithoutItCannotResumeWithIt) {
   stop_in(1, study(1, {"run.rounds=3"}));
-  EXPECT_EQ(charges(succeeded(train(study(1, scored_), options_)).folder()), "s1 s2 s3 ");
-  EXPECT_THAT(all_of<events::Warning>(heard_),
-              testing::Contains(testing::Field(&events::Warning::code, "evaluation_skipped")));
+  EXPECT_EQ(train(study(1, scored_), options_).error().code, Errc::mismatch);
+  EXPECT_EQ(charges(options_.runs / "study"), "s1 ");
 }
 
 TEST_F(TrainEvaluationTest, StopsWithoutPatienceAndKeepsTheBestAdapter) {

@@ -1,5 +1,5 @@
 // What the release 362f703 stored opens whole: its runs, ledgers and homes count at least what they
-// counted, and go on.
+// counted, and its stopped runs give their models.
 
 #include "privacy/ledger/ledger.hpp"
 #include "tests/cli/simulate_fixture.hpp"
@@ -66,27 +66,20 @@ TEST_F(ReleasedProgramTest, EveryRunAndLedgerOpens) {
                  "plain-int8", "--prompt", "The patient", "--max-tokens", "3"}));
 }
 
-TEST_F(ReleasedProgramTest, ATrainingThatWasCutGoesOn) {
-  const test_support::VerboseOutput verbose;
+TEST_F(ReleasedProgramTest, AStoppedRunIsNotResumedButFinishedWithAllItsSteps) {
   const double before = budget_of("cut").at("epsilon").get<double>();
-  RunningProgram child{folder(),
-                       {"train", "solo.toml", "--resume", "cut", "--set", "run.name=cut", "--set",
-                        "run.rounds=300", "--set", "privacy.budget=40"}};
-  ASSERT_TRUE(child.wait_for_line("continues after step 90"));
-  ASSERT_TRUE(child.wait_for_line("step 110/900"));
-  child.interrupt();
-  EXPECT_EQ(child.wait().exit_code, 130);
-  EXPECT_GT(budget_of("cut").at("epsilon").get<double>(), before);
-}
-
-TEST_F(ReleasedProgramTest, AFederationThatWasKilledGoesOn) {
-  const test_support::VerboseOutput verbose;
-  const double before = budget_of("killed").at("epsilon").get<double>();
-  RunningProgram child{folder(), {"simulate", "--resume", "killed"}};
-  ASSERT_TRUE(child.wait_for_line("round 40/400: 3 contributed"));
-  child.interrupt();
-  EXPECT_EQ(child.wait().exit_code, 130);
-  EXPECT_GT(budget_of("killed").at("epsilon").get<double>(), before);
+  for (const Outcome& refused :
+       {run({"train", "solo.toml", "--resume", "cut", "--set", "run.name=cut", "--set",
+             "run.rounds=300", "--set", "privacy.budget=40"}),
+        run({"simulate", "--resume", "killed"})}) {
+    EXPECT_NE(refused.exit_code, 0);
+    EXPECT_TRUE(refused.err.contains("finish")) << refused.err;
+  }
+  EXPECT_EQ(printed_json(run({"finish", "killed", "--json"})).at("rounds"), 38);
+  // It does not name its base model, which is found by the hash of its weights.
+  EXPECT_EQ(printed_json(run({"finish", "cut", "--json"})).at("rounds"), 30);
+  EXPECT_TRUE(fs::exists(folder() / "runs/cut/checkpoints/step_000000000091.ckpt"));
+  EXPECT_EQ(budget_of("cut").at("epsilon").get<double>(), before);
 }
 
 TEST_F(ReleasedProgramTest, ItsConfigurationBeginsANewRunOnItsAccounts) {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "federation/client/data/text_beginning.hpp"
+#include "federation/client/data/hospital_data.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 
 namespace hippocrypt::federation {
@@ -57,21 +57,6 @@ TEST_F(ChatSequenceTest, LearnsEveryAnswerWhereLaterTurnsChangeEarlierOnes) {
       task::chat_sequence(tokenizer_, {model::ChatFormat::qwen3}, turns_, false, 10'000);
   const std::string end = "{" + std::to_string(*tokenizer_.special("<|im_end|>")) + "}\n";
   EXPECT_EQ(learned(*some), "120/80" + end + "<think>\n\n</think>\n\nfever and cough" + end);
-}
-
-TEST_F(ChatSequenceTest, ARunKeepsTheFormatThatItBeganWith) {
-  const std::string qwen3 = model::jinja_template(model::ChatFormat::qwen3);
-  for (const std::string& text : {qwen3, "An unknown start" + qwen3}) {
-    TextCodec codec{tokenizer_, {}, model::detect_chat_style(text)};
-    const auto marks = text_beginning(codec);
-    ASSERT_EQ(marks.size(), 1U);
-    keep_text_beginning(marks, codec);
-    EXPECT_EQ(text_beginning(codec), marks);
-    keep_text_beginning({}, codec);
-    EXPECT_TRUE(text_beginning(codec).empty());
-    EXPECT_EQ(task::chat_sequence(tokenizer_, codec.chat.value(), turns_, true, 10'000)->tokens,
-              sequence(LossTokens::all)->tokens);
-  }
 }
 
 TEST_F(ChatSequenceTest, TurnsBeyondTheLimitNeedNoMarks) {

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "base/file.hpp"
-#include "federation/client/data/text_beginning.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "tests/federation/training_fixture.hpp"
 #include "tests/support/errors.hpp"
@@ -58,16 +57,7 @@ TEST_F(HospitalDataTest, TextsBeginAsTheTokenizerSays) {
     model::TokenizerParts parts = model::train_bpe({}, 258, names).value().parts();
     parts.prefix = std::move(prefix);
     const auto tokenizer = model::Tokenizer::create(parts).value();
-    TextCodec codec{tokenizer, special_};
-    const auto now = codec.beginning();
-    // A run of an earlier version goes on with config.json's BOS; a newer one as it began.
-    const auto mark = text_beginning(codec);
-    keep_text_beginning(mark, codec);
-    EXPECT_EQ(codec.beginning(), now);
-    keep_text_beginning({}, codec);
-    EXPECT_EQ(codec.beginning(), std::vector<model::TokenId>{0});
-    EXPECT_EQ(mark.empty(), now == codec.beginning());
-    return now;
+    return TextCodec{tokenizer, special_}.beginning();
   };
   using Ids = std::vector<model::TokenId>;
   EXPECT_EQ(special_.bos, 0U);

@@ -13,7 +13,7 @@ TEST(StepAllowance, ARunThatGoesFarBackRepeatsOnlyItsLastSteps) {
   const test_support::TinyFederation tiny{"allowance_back"};
   std::ofstream{tiny.folder() / "allowance.state"}
       << R"({"version": 1, "next_step": 10, "repeats_left": 2})";
-  const auto reopened = [&] { return StepAllowance::open(tiny.folder(), false).value().value(); };
+  const auto reopened = [&] { return StepAllowance::open(tiny.folder(), false).value(); };
   EXPECT_EQ(reopened().forfeited_from(3), 5U);
   for (const std::uint64_t step : {8U, 9U, 10U}) ASSERT_TRUE(reopened().take(step));
   EXPECT_EQ(reopened().forfeited_from(10), 1U);

@@ -1,4 +1,4 @@
-"""The runs of every release since 522d9b0 open and resume, and their models give the stored answers.
+"""The runs of every release since 522d9b0 open and end, and their models give the stored answers.
 
 tests/cli/released_program_test.cpp does the same for 362f703.
 """
@@ -34,11 +34,19 @@ class ReleasedRunsTest(SampleTest):
     def statuses(self) -> dict[str, str]:
         return {one["run"]: one["status"] for one in json.loads(self.succeed("runs", "--json"))["runs"]}
 
-    def check_resumes(self, command: str, run: str = "cut") -> None:
+    def check_resumes(self, command: str) -> None:
+        run = "cut"
         self.assertNotEqual(self.statuses()[run], "finished")
         self.succeed("budget", run)
         self.succeed(command, "--resume", run)
         self.assertEqual(self.statuses()[run], "finished")
+
+    def check_only_finishes(self, run: str, rounds: int) -> None:
+        """The run has no allowance of steps, so resuming could change its noise."""
+        spent = self.succeed("ledger", "export", run)
+        self.assertIn("hippocrypt finish", " ".join(self.refusal("simulate", "--resume", run).split()))
+        self.assertEqual(json.loads(self.succeed("finish", run, "--json"))["rounds"], rounds)
+        self.assertEqual(self.succeed("ledger", "export", run), spent)
 
     def check_table(self, stored: str, columns: int, *command: str) -> None:
         self.succeed(*command, "-o", "again.csv")
@@ -73,7 +81,7 @@ class ReleasedRunsTest(SampleTest):
 
     def test_522d9b0(self) -> None:
         self.open_sample("522d9b0", "ten", model=MODEL)
-        self.check_resumes("simulate", "ten")
+        self.check_only_finishes("ten", 4)
         self.succeed("report", "last")
         self.succeed("compare", "arms.toml")
         self.assertIn("fingerprint", self.succeed("provision", "show", "authority"))
@@ -82,7 +90,7 @@ class ReleasedRunsTest(SampleTest):
     def test_389884b4(self) -> None:
         self.open_sample("389884b4", "facts", model=SOURCE / "data/extraction/model")
         self.succeed("report", "facts", "--shareable")
-        self.check_resumes("simulate")
+        self.check_only_finishes("cut", 4)
         self.check_table("facts.csv", 6, "extract", "st-anna.jsonl", "--run=facts", "--threshold=0")
         self.check_study("heart")
 
@@ -112,6 +120,17 @@ class ReleasedRunsTest(SampleTest):
         for hospital in hospitals:
             self.assertIn("outcome: finished", self.output_of(hospital))
         self.output_of(aggregator)
+
+    def test_killed_runs_finish_with_all_their_steps_without_notes_or_configuration(self) -> None:
+        for release, rounds in (("1920d8ad", 143), ("fb56348c", 20), ("10c0b9bb", 20), ("f161feaa", 20)):
+            with self.subTest(release):
+                for folder in filter(Path.is_dir, self.folder.iterdir()):
+                    shutil.rmtree(folder)
+                self.copy_sample(release)
+                shutil.copytree(MODEL, self.folder / "decoder")
+                for file in filter(Path.is_file, [*self.folder.iterdir(), self.folder / "runs/cut/settings.json"]):
+                    file.unlink()
+                self.assertEqual(json.loads(self.succeed("finish", "cut", "--json"))["rounds"], rounds)
 
     def test_fb56348c(self) -> None:
         """Its run without an encoder spells adapter.targets differently."""

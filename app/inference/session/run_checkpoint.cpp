@@ -1,10 +1,8 @@
 #include "app/inference/session/run_checkpoint.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <map>
 #include <optional>
+#include <ranges>
 
 #include "app/records/report/reported_view.hpp"
 #include "app/records/runs/invocation.hpp"
@@ -12,7 +10,6 @@
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/parse.hpp"
-#include "base/text.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/start_adapter.hpp"
@@ -22,11 +19,11 @@
 #include "federation/client/state/known_notes.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/round_vector.hpp"
-#include "federation/common/run_settings.hpp"
+#include "federation/common/stored_settings.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "federation/journal/journal_file.hpp"
 #include "model/files/adapter_lora.hpp"
-#include "task/config/head_outputs.hpp"
+#include "task/config/name_layout.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -38,101 +35,37 @@ std::optional<std::uint32_t> round_in_name(const std::filesystem::path& file) {
   return parse_number<std::uint32_t>(stem.substr(prefix.size()));
 }
 
-/// Returns an empty path if the run has kept none.
-std::filesystem::path newest_kept_file(const std::filesystem::path& run_folder) {
-  // A number may outgrow the zeros in front of it.
-  const auto age = [](const std::filesystem::path& file) {
-    return std::pair{file.native().size(), file};
-  };
-  std::filesystem::path newest;
-  for (const char* name : {"checkpoints", "global"}) {
-    for (const auto& entry : folder_entries(run_folder / name)) {
-      if (is_run_checkpoint(entry) && age(entry) > age(newest)) newest = entry;
-    }
-  }
-  return newest;
+Error nothing_trained(const std::filesystem::path& run_folder) {
+  return {
+      Errc::not_found,
+      run_folder.string() + " has kept no trained model; resume the run until a round is complete"};
 }
 
-/// Reads the trained values and the settings of either kind of file.
-Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& file) {
-  const auto round = round_in_name(file);
-  if (!round) {
-    HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, federation::max_checkpoint_bytes));
-    return federation::decode_checkpoint(bytes, file.string());
-  }
-  const auto run = run_of_checkpoint(file);
-  // The folder of a hospital that has joined has only that hospital's journal.
-  auto journal = federation::RunJournal::file_in(run);
-  if (const auto own = folder_entries(run / "hospitals"); !is_there(journal) && own.size() == 1)
-    journal = own.front() / "journal.sqlite";
-  if (!is_there(journal)) {
-    return Error{Errc::not_found,
-                 file.string() + " can only be read in its run's folder; name it there"};
-  }
-  federation::Checkpoint state;
-  HIPPOCRYPT_TRY(state.settings, federation::journal_settings(journal));
-  HIPPOCRYPT_TRY(state.values, federation::RunStore{run}.load_global(*round));
-  return state;
-}
-
-/// Returns a configuration that makes the run's first adapter again, whose frozen factors no
-/// checkpoint holds. The run's own file may have changed since.
-std::optional<federation::FederationConfig> initial_adapter_config(
-    std::map<std::string, std::string>& stored) {
-  using federation::AdapterMode;
-  federation::FederationConfig config;
-  federation::AdapterConfig& adapter = config.adapter;
-  for (const auto mode : {AdapterMode::lora, AdapterMode::rolora, AdapterMode::fed_sb}) {
-    if (stored["adapter.mode"] == to_string(mode)) adapter.mode = mode;
-  }
-  if (stored.contains("adapter.blocks")) adapter.blocks = stored["adapter.blocks"];
-  adapter.targets.clear();
-  for (std::string_view rest = stored["adapter.targets"]; !rest.empty();) {
-    adapter.targets.emplace_back(cut_at(rest, ','));
-  }
-  if (stored["aggregation.strategy"] == to_string(federation::StrategyKind::scaffold)) {
-    config.aggregation.strategy = federation::StrategyKind::scaffold;
-  }
-  const auto seed = parse_number<std::uint64_t>(stored["run.seed"]);
-  const auto rank = parse_number<std::uint32_t>(stored["adapter.rank"]);
-  const auto alpha = parse_number<double>(stored["adapter.alpha"]);
-  if (stored["adapter.mode"] != to_string(adapter.mode) || !seed || !rank || !alpha) return {};
-  config.run.seed = *seed;
-  adapter.rank = *rank;
-  adapter.alpha = *alpha;
-  config.head.layer = parse_number<std::uint32_t>(stored["head.layer"]).value_or(0);
-  config.head.rounds = parse_number<std::uint32_t>(stored["head.rounds"]).value_or(0);
-  config.head.output_tokens = parse_number<std::uint32_t>(stored["head.output_tokens"]).value_or(0);
-  config.run.rounds = parse_number<std::uint32_t>(stored["run.rounds"]).value_or(0);
-  config.adapter.sentence_selector = stored.contains("adapter.sentence_selector");
-  return config;
+bool is_listed(const std::vector<federation::Setting>& settings, std::string_view key) {
+  return std::ranges::contains(settings, key, &federation::Setting::key);
 }
 
 Result<model::LoraAdapter> first_adapter_of(const std::filesystem::path& run,
-                                            const std::map<std::string, std::string>& stored,
-                                            federation::FederationConfig settings,
+                                            const std::vector<federation::Setting>& stored,
+                                            const federation::FederationConfig& config,
                                             const model::ModelConfig& shape) {
-  if (settings.has_head() != shape->is_encoder()) {
-    return Error{Errc::mismatch,
-                 fmt::format("the checkpoint was trained on {}; give that model with --model",
-                             settings.has_head() ? "an encoder" : "a decoder")};
-  }
-  const auto load = [&](const char* folder) -> Result<model::LoraAdapter> {
-    HIPPOCRYPT_TRY(auto first, model::load_lora_adapter(run / folder, shape));
-    return federation::with_output_of_run(std::move(first), settings, shape);
-  };
-  if (stored.contains(federation::start_weights_key)) return load(federation::start_folder);
-  if (stored.contains("model.matrix_scales") || stored.contains(federation::frozen_factor_key) ||
-      stored.contains("adapter.invocation_tokens"))
-    return load(federation::scaled_start_folder);
-  if (settings.has_head()) {
-    HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(run));
-    if (!record || !task::takes_head(record->task))
-      return Error{Errc::malformed,
-                   run.string() + " records no task for its head; use the run's adapter"};
-    settings.task = record->task;
-  }
-  return federation::make_initial_adapter(settings, shape);
+  const bool has_start = is_listed(stored, federation::start_weights_key);
+  if (!has_start && !is_listed(stored, "model.matrix_scales") &&
+      !is_listed(stored, federation::frozen_factor_key) &&
+      !is_listed(stored, "adapter.invocation_tokens"))
+    return federation::make_initial_adapter(config, shape);
+  const char* folder = has_start ? federation::start_folder : federation::scaled_start_folder;
+  HIPPOCRYPT_TRY(auto first, model::load_lora_adapter(run / folder, shape));
+  return federation::with_output_of_run(std::move(first), config, shape);
+}
+
+/// A private run selects no words if its first adapter has some.
+bool has_selected_words(const model::LoraAdapter& first, const task::TaskConfig& task) {
+  const task::NameLayout names{task};
+  return first.names().size() >= names.stored() &&
+         std::ranges::any_of(std::views::iota(std::size_t{0}, names.slots), [&](std::size_t slot) {
+           return names.bucket_in(first.names().values(), slot).has_value();
+         });
 }
 
 /// Adds what only the run's configuration tells, if that is still to be had.
@@ -176,62 +109,102 @@ std::filesystem::path run_of_checkpoint(const std::filesystem::path& file) {
 }
 
 std::string kept_checkpoints_advice(const std::filesystem::path& run_folder) {
-  const std::filesystem::path newest = newest_kept_file(run_folder);
-  if (newest.empty()) return "; the run has kept no checkpoint";
+  const auto newest = newest_kept_file(run_folder);
+  if (!newest) return "; the run has kept no checkpoint";
   return "; give one of the checkpoints that the run has kept, such as --adapter " +
-         newest.string();
+         newest->string();
+}
+
+Result<std::filesystem::path> newest_kept_file(const std::filesystem::path& run_folder) {
+  // A number may outgrow the zeros in front of it.
+  const auto age = [](const std::filesystem::path& file) {
+    return std::pair{file.native().size(), file};
+  };
+  std::filesystem::path newest;
+  for (const char* name : {"checkpoints", "global"}) {
+    for (const auto& entry : folder_entries(run_folder / name)) {
+      if (is_run_checkpoint(entry) && age(entry) > age(newest)) newest = entry;
+    }
+  }
+  if (newest.empty()) return nothing_trained(run_folder);
+  return newest;
+}
+
+Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& file) {
+  const auto round = round_in_name(file);
+  if (!round) {
+    HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, federation::max_checkpoint_bytes));
+    return federation::decode_checkpoint(bytes, file.string());
+  }
+  const auto run = run_of_checkpoint(file);
+  // The folder of a hospital that has joined has only that hospital's journal.
+  auto journal = federation::RunJournal::file_in(run);
+  if (const auto own = folder_entries(run / "hospitals"); !is_there(journal) && own.size() == 1)
+    journal = own.front() / "journal.sqlite";
+  if (!is_there(journal)) {
+    return Error{Errc::not_found,
+                 file.string() + " can only be read in its run's folder; name it there"};
+  }
+  federation::Checkpoint state;
+  HIPPOCRYPT_TRY(state.settings, federation::journal_settings(journal));
+  HIPPOCRYPT_TRY(state.values, federation::RunStore{run}.load_global(*round));
+  return state;
 }
 
 Result<KeptModel> last_kept_model(const std::filesystem::path& run_folder,
                                   const federation::RunRecord& record) {
-  const std::filesystem::path file = newest_kept_file(run_folder);
+  HIPPOCRYPT_TRY(const auto file, newest_kept_file(run_folder));
   std::uint64_t steps = std::uint64_t{round_in_name(file).value_or(0)} * record.steps_per_round;
   if (file.extension() == ".ckpt") {
     HIPPOCRYPT_TRY(const auto state, load_stored_state(file));
     steps = state.steps_done;
   }
-  if (steps == 0 || record.rounds_planned == 0) {
-    return Error{Errc::not_found,
-                 run_folder.string() +
-                     " has kept no trained model; resume the run until a round is complete"};
-  }
+  if (steps == 0 || record.rounds_planned == 0) return nothing_trained(run_folder);
   const auto rounds =
       std::min<std::uint64_t>(steps / record.steps_per_round, record.rounds_planned);
   return KeptModel{file, static_cast<std::uint32_t>(rounds)};
 }
 
-Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& file,
-                                                 const model::ModelConfig& config,
-                                                 std::span<const float> other_values) {
+model::LoraAdapter RunCheckpoint::adapter_with(std::span<const float> values) const {
+  model::LoraAdapter adapter = first;
+  // Any control variates follow the adapter's values.
+  model::scatter<float>(values.first(state.values.size()),
+                        federation::trainable_of(config.adapter.mode), adapter);
+  return adapter;
+}
+
+Result<RunCheckpoint> open_run_checkpoint(const std::filesystem::path& file,
+                                          const model::ModelConfig& shape) {
   HIPPOCRYPT_TRY(auto state, load_stored_state(file));
-  std::map<std::string, std::string> stored;
-  for (const auto& [key, value] : state.settings) stored[key] = value;
-  if (stored.contains("task.type") &&
-      !is_there(run_of_checkpoint(file) / federation::adapter_record_file)) {
+  const auto run = run_of_checkpoint(file);
+  federation::FederationConfig config;
+  federation::restore_settings(state.settings, config);
+  HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(run));
+  if (record) {
+    config.task = record->task;  // The settings have only the hashes of its long lists.
+  } else if (config.task.is_declared()) {
     return Error{Errc::not_found,
                  file.string() +
                      " needs the task that its run's folder records; name it there, or make an "
                      "adapter of it there with: hippocrypt adapter export"};
   }
-  const auto settings = initial_adapter_config(stored);
-  if (!settings) {
-    return Error{
-        Errc::malformed,
-        file.string() + ": its settings do not describe an adapter; use the run's adapter"};
-  }
-  HIPPOCRYPT_TRY(auto adapter,
-                 first_adapter_of(run_of_checkpoint(file), stored, *settings, config));
-  const auto trainable = federation::trainable_of(settings->adapter.mode);
-  auto values = federation::adapter_part(settings->aggregation.strategy, std::move(state.values));
-  if (!other_values.empty())  // Any control variates follow the adapter's values.
-    values.assign_range(other_values.first(std::min(other_values.size(), values.size())));
-  if (values.size() != model::trainable_count(config, adapter.config(), trainable)) {
-    return Error{Errc::mismatch, file.string() +
-                                     " was trained on a model of other shapes; give that model "
-                                     "with --model"};
-  }
-  model::scatter<float>(values, trainable, adapter);
-  return model::to_adapter_folder(adapter, "");
+  const Error other_model{Errc::mismatch, file.string() +
+                                              " was trained on a model of other shapes; give that "
+                                              "model with --model"};
+  if (config.has_head() != shape->is_encoder()) return other_model;
+  HIPPOCRYPT_TRY(auto first, first_adapter_of(run, state.settings, config, shape));
+  if (has_selected_words(first, config.task)) config.head.selection_rounds = 0;
+  state.values = federation::adapter_part(config.aggregation.strategy, std::move(state.values));
+  const auto trainable = federation::trainable_of(config.adapter.mode);
+  if (state.values.size() != model::trainable_count(shape, first.config(), trainable))
+    return other_model;
+  return RunCheckpoint{std::move(state), std::move(config), std::move(first)};
+}
+
+Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& file,
+                                                 const model::ModelConfig& shape) {
+  HIPPOCRYPT_TRY(const RunCheckpoint run, open_run_checkpoint(file, shape));
+  return model::to_adapter_folder(run.adapter_with(run.state.values), "");
 }
 
 Result<federation::AdapterStatement> statement_of_steps(const std::filesystem::path& file,
@@ -253,8 +226,7 @@ Result<federation::AdapterStatement> statement_of_steps(const std::filesystem::p
   } else if (plan && !plan->evaluations.empty() && plan->evaluations.back().id.empty()) {
     statement.add(plan->evaluations.back());  // The base's runs have IDs, so this is the count.
   }
-  HIPPOCRYPT_TRY(const auto origin, round_in_name(file) ? federation::read_origin(folder)
-                                                        : federation::read_start_statement(folder));
+  HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
   statement.append(origin);
   federation::StatedRun run = federation::run_in_ledgers(record, folder);
   state_bypassed_accounts(folder, run);

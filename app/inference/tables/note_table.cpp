@@ -357,16 +357,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
       options, input, pipeline, progress, {options, format, pipeline, version, origins}};
   HIPPOCRYPT_TRY(const std::string model, print ? std::string{} : models.first->output_digest());
   HIPPOCRYPT_TRY_VOID(table.survey(model));
-  if (!print) {
-    Status opened = table.open_file(model);
-    // Earlier releases began their tables without these columns.
-    for (const char* column : {"new_words", "assertion"}) {
-      if (!opened && opened.error().code == Errc::mismatch && options.state.empty() &&
-          table.lines.remove_column(column))
-        opened = table.open_file(model);
-    }
-    HIPPOCRYPT_TRY_VOID(opened);
-  }
+  if (!print) HIPPOCRYPT_TRY_VOID(table.open_file(model));
   for (const Notice& warning :
        table_warnings(options, format, input.report(), table.chosen.without_patient, pipeline))
     progress.note(warning);

@@ -76,10 +76,6 @@ TableLines::TableLines(const TableOptions& options, TableFormat format, const Pi
              .kept_fields = options.reading.kept_fields.size(),
              .mark = std::move(origins)}} {
   if (!options.min_uncertainty) source_.mark = rows_.mark();
-  name_columns();
-}
-
-void TableLines::name_columns() {
   std::vector<std::string>& columns = printer_.columns;
   if (printer_.format.layout == "omop") {
     columns.assign(note_nlp_columns.begin(), note_nlp_columns.end());
@@ -95,12 +91,6 @@ void TableLines::name_columns() {
     while (std::ranges::count(columns, name) > 0) name.insert(0, "input_");
     columns.insert(columns.end() - mark_columns(), std::move(name));
   }
-}
-
-bool TableLines::remove_column(std::string_view name) {
-  if (!format().layout.empty() || !rows_.remove_column(name)) return false;
-  name_columns();
-  return true;
 }
 
 std::string TableLines::print(const NoteResult& result, TableCounts& counts) const {

@@ -41,11 +41,7 @@ class TableLines {
   /// NOTE_NLP takes its IDs and dates from the counts "first_id", "records" and "time".
   std::string print(const NoteResult& result, TableCounts& counts) const;
 
-  /// Removes a column about mentions or answers, and returns whether it was there.
-  bool remove_column(std::string_view name);
-
  private:
-  void name_columns();
   /// Returns how many columns follow the kept ones.
   int mark_columns() const { return format().layout.empty() && !origins().empty() ? 1 : 0; }
   std::string plain_rows(const NoteResult& result, TableCounts& counts) const;

@@ -37,13 +37,6 @@ ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
   if (!mark_.empty()) names_.emplace_back(notes::origin_field);
 }
 
-bool ResultRows::remove_column(std::string_view name) {
-  const auto has_name = [name](const auto& column) { return column.name == name; };
-  std::erase_if(of_mentions_, has_name);
-  std::erase_if(of_answers_, has_name);
-  return std::erase(names_, name) > 0;
-}
-
 /// Appends all columns about labels to `cells`; without probabilities, it appends none.
 Cells ResultRows::label_row(Cells cells, const NoteResult& result,
                             std::span<const LabelProbability> labels,

@@ -33,8 +33,6 @@ class ResultRows {
   const std::vector<LabelColumn>& of_answers() const { return of_answers_; }
   const std::string& mark() const { return mark_; }
   const Triage* triage() const { return triage_.get(); }
-  /// Removes a column about mentions or answers, and returns whether it was there.
-  bool remove_column(std::string_view name);
 
   std::vector<Cells> rows(const NoteResult& result) const;
   /// Returns the same rows as an array of objects.

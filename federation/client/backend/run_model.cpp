@@ -1,7 +1,7 @@
 #include "federation/client/backend/run_model.hpp"
 
 #include "federation/client/backend/run_engine.hpp"
-#include "model/files/foreign_model.hpp"
+#include "model/files/open_weights.hpp"
 
 namespace hippocrypt::federation {
 
@@ -44,17 +44,6 @@ Result<model::ModelBundle> open_run_model(const FederationConfig& config, const 
     HIPPOCRYPT_TRY(bundle.engine_weights, model::hash_weights(spec, layers));
   }
   return bundle;
-}
-
-Setting weights_setting(const FederationConfig& config, const Hash256& weights,
-                        const std::vector<Setting>& began) {
-  constexpr const char* key = "model.path (its weights)";
-  Setting own{key, to_hex(weights)};
-  if (began.empty() || std::ranges::count(began, own) > 0) return own;
-  const auto files = model::hash_model_files(config.model.path);
-  if (!files) return own;
-  const Setting earlier{key, to_hex(*files)};
-  return std::ranges::count(began, earlier) > 0 ? earlier : own;
 }
 
 }  // namespace hippocrypt::federation

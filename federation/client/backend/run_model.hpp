@@ -56,9 +56,9 @@ Result<model::ModelBundle> open_run_model(const FederationConfig& config,
                                           const Watcher& watcher = {},
                                           const std::shared_ptr<GradientEngine>& running = {});
 
-/// Returns the setting by which a run recognises its weights. If it `began` with the hash of the
-/// same files, as release 0.4.0 identified families that are now built in, it keeps that.
-Setting weights_setting(const FederationConfig& config, const Hash256& weights,
-                        const std::vector<Setting>& began);
+/// Returns the setting by which a run recognises its weights.
+inline Setting weights_setting(const Hash256& weights) {
+  return {"model.path (its weights)", to_hex(weights)};
+}
 
 }  // namespace hippocrypt::federation

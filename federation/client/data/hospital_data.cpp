@@ -146,12 +146,11 @@ Result<std::vector<HeldoutSequence>> heldout_sequences(std::vector<notes::Note>&
 }
 
 /// Keeps the sequences that fit into `capacity` tokens, in the order of the file.
-void keep_heldout(std::vector<HeldoutSequence> all, std::size_t capacity, bool takes_first,
-                  HospitalData& data) {
+void keep_heldout(std::vector<HeldoutSequence> all, std::size_t capacity, HospitalData& data) {
   std::vector<HeldoutSequence*> order;
   order.reserve(all.size());
   for (HeldoutSequence& one : all) order.push_back(&one);
-  if (!takes_first) std::ranges::stable_sort(order, {}, &HeldoutSequence::place);
+  std::ranges::stable_sort(order, {}, &HeldoutSequence::place);
   for (HeldoutSequence* one : order) {
     one->is_taken = one->sequence.size() <= capacity;
     if (one->is_taken) capacity -= one->sequence.size();
@@ -316,7 +315,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   HIPPOCRYPT_TRY(data.train,
                  units_of(file.notes, train, cut, training.max_patient_tokens, data.report));
   HIPPOCRYPT_TRY(auto candidates, heldout_sequences(file.notes, heldout, cut));
-  keep_heldout(std::move(candidates), eval_capacity_tokens, training.takes_first_heldout, data);
+  keep_heldout(std::move(candidates), eval_capacity_tokens, data);
   gather_cases(codec.task, data.heldout);
   if (data.train.empty() && !may_be_empty) return no_usable_note(name, cut);
   if (data.train.empty()) {

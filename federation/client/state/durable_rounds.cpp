@@ -102,7 +102,7 @@ Result<std::vector<float>> DurableRounds::train_journalled(const RoundStart& sta
   const std::uint32_t count = site_.config().run.steps_per_round;
   const std::uint64_t end = std::uint64_t{start.round} * count;
   DurableSteps::Terms terms{
-      folder_ / "steps.journal", identity_of(start, hash), end - count, end, {}};
+      folder_ / step_journal_file, identity_of(start, hash), end - count, end, {}};
   if (on_point_) {
     terms.on_stage = [this, round = start.round](privacy::LotStage stage) {
       reach(privacy::to_string(stage), round);

@@ -28,10 +28,6 @@ class DurableRounds {
 
   /// Without values and optimizer, which are in the file.
   const RoundState& state() const { return state_; }
-  /// Kept with the state from the start on, for whoever goes on.
-  void note_settings(std::vector<Setting> settings) {
-    state_.training.settings = std::move(settings);
-  }
   /// Nothing in an earlier process: the start is kept with its held-out loss. Errors: io.
   Status keep_start(double loss_before);
 

@@ -1,5 +1,7 @@
 #include "federation/client/state/durable_steps.hpp"
 
+#include "federation/client/state/kept_whitening.hpp"
+
 namespace hippocrypt::federation {
 
 Result<std::unique_ptr<DurableSteps>> DurableSteps::open(LocalSite& site, const Terms& terms,
@@ -15,6 +17,19 @@ Result<std::unique_ptr<DurableSteps>> DurableSteps::open(LocalSite& site, const 
   HIPPOCRYPT_TRY(auto journal, StepJournal::open(terms.journal, terms.identity, terms.first_step,
                                                  take_again, terms.on_stage));
   return std::unique_ptr<DurableSteps>{new DurableSteps{site, std::move(journal), taken}};
+}
+
+Result<std::unique_ptr<DurableSteps>> DurableSteps::open_alone(
+    LocalSite& site, const std::filesystem::path& checkpoints, const std::vector<Setting>& settings,
+    const privacy::LotStageHook& on_stage, std::vector<float>& values) {
+  const std::uint64_t first = site.trainer().steps_done();
+  if (site.model().phases.at(first).has_public_whitening())
+    HIPPOCRYPT_TRY_VOID(keep_whitening(checkpoints, site.model().whitening().matrix.values()));
+  const RunConfig& run = site.config().run;
+  return open(site,
+              {checkpoints / step_journal_file, journal_identity(settings), first,
+               std::uint64_t{run.rounds} * run.steps_per_round, on_stage},
+              values);
 }
 
 DurableSteps::DurableSteps(LocalSite& site, StepJournal journal, std::uint64_t taken_again)

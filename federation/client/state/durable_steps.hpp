@@ -23,6 +23,13 @@ class DurableSteps {
   /// Errors: those of StepJournal::open and LocalTrainer::replay, not_finite (training diverged).
   static Result<std::unique_ptr<DurableSteps>> open(LocalSite& site, const Terms& terms,
                                                     std::vector<float>& values);
+  /// Does the same for all steps of a `train` whose checkpoints list `settings`, and keeps the
+  /// whitening of its head for `finish`. Errors: also io.
+  static Result<std::unique_ptr<DurableSteps>> open_alone(LocalSite& site,
+                                                          const std::filesystem::path& checkpoints,
+                                                          const std::vector<Setting>& settings,
+                                                          const privacy::LotStageHook& on_stage,
+                                                          std::vector<float>& values);
   ~DurableSteps() { site_.trainer().keep_updates({}); }
   DurableSteps(const DurableSteps&) = delete;
   DurableSteps& operator=(const DurableSteps&) = delete;

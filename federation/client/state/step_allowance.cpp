@@ -24,21 +24,24 @@ Result<std::optional<StepAllowance>> StepAllowance::load(const std::filesystem::
     stored.next_step_ = next.get<std::uint64_t>();
     stored.repeats_left_ = left.get<std::uint64_t>();
     require_json(stored.repeats_left_ <= spare_steps);
-    if (json.contains("uncounted_rounds"))
-      json["uncounted_rounds"].get_to(stored.uncounted_.emplace());
+    stored.uncounted_ = json.value("uncounted_rounds", stored.uncounted_);
     return stored;
   });
 }
 
-Result<std::optional<StepAllowance>> StepAllowance::open(const std::filesystem::path& folder,
-                                                         bool is_begun) {
-  HIPPOCRYPT_TRY(auto allowance, load(folder));
-  if (allowance || is_begun) return allowance;
-  allowance.emplace().file_ = folder / allowance_file;
-  allowance->uncounted_.emplace();
+Result<StepAllowance> StepAllowance::open(const std::filesystem::path& folder, bool is_begun) {
+  HIPPOCRYPT_TRY(auto stored, load(folder));
+  if (stored) return std::move(*stored);
+  StepAllowance allowance;
+  allowance.file_ = folder / allowance_file;
+  if (is_begun) {
+    return Error{Errc::not_found, allowance.file_.string() +
+                                      " is missing, so the run cannot keep to its epsilon; restore "
+                                      "the file, or end the run with `hippocrypt finish`"};
+  }
   std::error_code ignored;  // save() reports it.
   std::filesystem::create_directories(folder, ignored);
-  HIPPOCRYPT_TRY_VOID(allowance->save());
+  HIPPOCRYPT_TRY_VOID(allowance.save());
   return allowance;
 }
 
@@ -50,21 +53,21 @@ Status StepAllowance::take(std::uint64_t step, std::uint32_t round) {
   } else {
     next.next_step_ = step + 1;
   }
-  if (round > 0 && uncounted_) next.uncounted_->insert(round);
+  if (round > 0) next.uncounted_.insert(round);
   HIPPOCRYPT_TRY_VOID(next.save());
   *this = std::move(next);
   return {};
 }
 
 Status StepAllowance::count(std::uint32_t round) {
-  return uncounted_ && uncounted_->erase(round) > 0 ? save() : Status{};
+  return uncounted_.erase(round) > 0 ? save() : Status{};
 }
 
 Status StepAllowance::save() const {
-  nlohmann::json document{{"version", allowance_format.version},
-                          {"next_step", next_step_},
-                          {"repeats_left", repeats_left_}};
-  if (uncounted_) document["uncounted_rounds"] = *uncounted_;
+  const nlohmann::json document{{"version", allowance_format.version},
+                                {"next_step", next_step_},
+                                {"repeats_left", repeats_left_},
+                                {"uncounted_rounds", uncounted_}};
   return write_file_atomically(file_, as_bytes(document.dump() + '\n'), Readers::owner);
 }
 

@@ -15,12 +15,11 @@ namespace hippocrypt::federation {
 
 class StepAllowance {
  public:
-  /// Reads the allowance in a hospital's folder of a run. A run that an earlier release began has
-  /// none. Errors: io, malformed, unsupported.
+  /// Reads the allowance in a hospital's folder of a run, if it has one. Errors: io, malformed,
+  /// unsupported.
   static Result<std::optional<StepAllowance>> load(const std::filesystem::path& folder);
-  /// Like load(), but gives a run that has not begun a new one.
-  static Result<std::optional<StepAllowance>> open(const std::filesystem::path& folder,
-                                                   bool is_begun);
+  /// Like load(), but gives a run that has not begun a new one. Errors: also not_found.
+  static Result<StepAllowance> open(const std::filesystem::path& folder, bool is_begun);
 
   /// Returns the first step of the run, from 0, after all that were charged.
   std::uint64_t next_step() const { return next_step_; }
@@ -35,7 +34,7 @@ class StepAllowance {
 
   /// Returns whether paying for the round keeps those that have not counted within `limit`.
   bool may_pay_for(std::uint32_t round, std::uint32_t limit) const {
-    return !uncounted_ || uncounted_->contains(round) || uncounted_->size() < limit;
+    return uncounted_.contains(round) || uncounted_.size() < limit;
   }
   /// Records that the hospital's update is in the round's sum. Errors: io.
   Status count(std::uint32_t round);
@@ -46,8 +45,7 @@ class StepAllowance {
   std::filesystem::path file_;
   std::uint64_t next_step_ = 0;
   std::uint64_t repeats_left_ = spare_steps;
-  /// A run that an earlier release began has no such list, and no limit.
-  std::optional<std::set<std::uint32_t>> uncounted_;
+  std::set<std::uint32_t> uncounted_;
 };
 
 }  // namespace hippocrypt::federation

@@ -100,6 +100,12 @@ class JournalReader {
 
 }  // namespace
 
+Hash256 journal_identity(const std::vector<Setting>& settings) {
+  Sha256 hash;
+  for (const auto& [key, value] : settings) hash.add_field(key).add_field(value);
+  return hash.finish();
+}
+
 StepJournal::StepJournal(std::filesystem::path path, const Hash256& run,
                          privacy::LotStageHook on_stage)
     : path_{std::move(path)}, run_{run}, on_stage_{std::move(on_stage)} {}

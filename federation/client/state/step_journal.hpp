@@ -12,10 +12,16 @@
 
 #include "base/descriptor.hpp"
 #include "base/sha256.hpp"
+#include "federation/common/run_settings.hpp"
 #include "hippocrypt/result.hpp"
 #include "privacy/dp_sgd/lot_stage.hpp"
 
 namespace hippocrypt::federation {
+
+inline constexpr const char* step_journal_file = "steps.journal";
+
+/// Returns the identity of the journal of a `train` whose checkpoints list these settings.
+Hash256 journal_identity(const std::vector<Setting>& settings);
 
 /// One step's privatized update.
 struct JournalRecord {

@@ -64,11 +64,9 @@ TEST(ChatProbe, FindsTheSystemMessageAndItsPlace) {
       "{% if messages[0].role != 'system' %}"
       "{% set messages = [{'role': 'system', 'content': 'Be kind.'}] + messages %}{% endif %}");
   EXPECT_EQ(kind.default_system, "Be kind.");
-  EXPECT_EQ(kind.earlier.value().default_system, "");
   EXPECT_TRUE(style_with(ChatFormat::mistral_v3, "loop.first", "loop.last").system_in_last_turn);
   const ChatStyle without = style_with(ChatFormat::gemma, "system + ", "raise_exception('no') + ");
   EXPECT_EQ(without.refusal, "");
-  EXPECT_FALSE(without.earlier.has_value());
 }
 
 TEST(ChatProbe, SwitchesThinking) {
