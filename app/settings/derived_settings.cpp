@@ -168,8 +168,7 @@ class Derivation {
     const bool open_passes = is_open("training.accumulate");
     if (is_open("encryption.train_tiles")) {
       std::uint64_t usual = std::max(usual_tiles, for_unit) * tile;
-      // A micro-batch that holds little more than one patient may have to stay nearly empty. The
-      // other tasks keep such sizes, because their runs must resume.
+      // A micro-batch that holds little more than one patient may have to stay nearly empty.
       if (!type_of(config_.task).has_windows) usual = std::max(usual, 2 * for_unit * tile);
       const std::uint64_t passes = open_passes ? passes_for(needed, usual) : accumulate;
       const std::uint64_t share = rounded_up(needed + (passes - 1) * (unit - 1), passes);

@@ -1,5 +1,5 @@
 #pragma once
-// The rules of recipe 4, for a head with name features.
+// The recipe's rules for a head with name features.
 
 #include "app/settings/document.hpp"
 #include "federation/common/federation_config.hpp"

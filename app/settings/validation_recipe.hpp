@@ -1,5 +1,5 @@
 #pragma once
-// Recipe 8's rules for how often a decoder's held-out loss is measured, and what it decides.
+// The recipe's rules for how often a decoder's held-out loss is measured, and what it decides.
 
 #include "app/settings/document.hpp"
 #include "federation/common/federation_config.hpp"
