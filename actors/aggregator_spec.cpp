@@ -31,7 +31,7 @@ federation::CoordinatorConfig coordinator_config(const FederationConfig& config,
   coordinator.rules = config.rounds;
   coordinator.shares_noise = config.shares_noise();
   constexpr double week_s = 7 * 24 * 3600;
-  if (config.uses_features()) coordinator.preparation_ends = week_s;
+  if (federation::Parts{config}.stored_rows()) coordinator.preparation_ends = week_s;
   coordinator.rules.quorum = federation::round_quorum(config, least);
   return coordinator;
 }
@@ -52,7 +52,8 @@ Result<std::unique_ptr<federation::Strategy>> strategy_of(const FederationConfig
   federation::StrategySetup setup{config.aggregation, 0};
   for (const auto& hospital : config.hospitals) setup.total_weight += hospital.weight;
   HIPPOCRYPT_TRY(auto strategy, federation::configured_strategy(setup));
-  if (config.adapter.mode != federation::AdapterMode::lora || !config.trains_lora())
+  if (config.adapter.mode != federation::AdapterMode::lora ||
+      !federation::Parts{config}.model_stage())
     return strategy;
   std::vector<federation::LowRankShape> shapes;
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
@@ -106,10 +107,8 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   spec->coordinator = coordinator_config(config, least);
   spec->coordinator.withdrawn_return = parts.hospitals_return;
   HIPPOCRYPT_TRY(spec->strategy, strategy_of(config, parts.adapter));
-  if (config.head.selection_rounds > 0 || config.trains_output()) {
-    spec->strategy = std::make_unique<federation::SelectingStrategy>(
-        std::move(spec->strategy), config, parts.adapter.config());
-  }
+  spec->strategy = std::make_unique<federation::SelectingStrategy>(std::move(spec->strategy),
+                                                                   config, parts.adapter.config());
   HIPPOCRYPT_TRY(auto values, start_values(parts));
   spec->initial = federation::round_vector(config.aggregation.strategy, std::move(values));
   HIPPOCRYPT_TRY(spec->collectors,
@@ -121,7 +120,8 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   HIPPOCRYPT_TRY(spec->saved, spec->journal->load());
   if (config.evaluation.only && !spec->saved && parts.continues.empty() &&
       config.adapter.start.empty() && !config.evaluation.counts_annotations()) {
-    if (config.evaluation.counts_patients() && config.has_head()) {
+    if (config.evaluation.counts_patients() &&
+        !federation::Parts{config}.readout().answers_untrained) {
       return Error{
           Errc::invalid_config,
           "an untrained head finds nothing to count; name a trained run with --from-adapter"};

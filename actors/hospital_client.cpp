@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "actors/observer.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -79,6 +80,11 @@ void act(ClientSelf self, federation::SessionActions actions) {
   for (auto& action : actions) std::visit(ActionVisitor{self}, action);
 }
 
+/// Heartbeats make the aggregator wait while the stored rows are computed.
+bool beats_while_preparing(ClientSelf self) {
+  return federation::Parts{*self->state.spec.options.config}.stored_rows().has_value();
+}
+
 void on_ready(ClientSelf self, HospitalReady& ready) {
   auto& state = self->state;
   if (!ready.join) return give_up(self, ready.join.error());
@@ -92,7 +98,7 @@ void on_ready(ClientSelf self, HospitalReady& ready) {
   state.session.emplace(std::move(parts));
   self->send(state.spec.aggregator, join_atom::value, caf::actor_cast<HospitalActor>(self),
              frame_of(*ready.join));
-  if (!state.spec.options.config->uses_features()) self->send(self, tick_atom::value);
+  if (!beats_while_preparing(self)) self->send(self, tick_atom::value);
 }
 
 void on_whole(ClientSelf self, ByteView frame) {
@@ -155,8 +161,7 @@ HospitalClientActor::behavior_type hospital_client(ClientSelf self,
   // Without its worker a hospital can do nothing; whoever started it may start it again.
   self->set_down_handler([self](const caf::down_msg& down) { self->quit(down.reason); });
   start_worker(self);
-  // Heartbeats make the aggregator wait while the features are computed.
-  if (state.spec.options.config->uses_features()) self->send(self, tick_atom::value);
+  if (beats_while_preparing(self)) self->send(self, tick_atom::value);
   return {
       [self](deliver_atom, const Frame& frame) { on_frame(self, frame); },
       [](join_atom) {},

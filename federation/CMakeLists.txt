@@ -10,7 +10,7 @@ hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp federation/adapt
   ${PROJECT_SOURCE_DIR}/python/adapter/note_structure.py ${PROJECT_SOURCE_DIR}/python/adapter/labels.py)
 hippocrypt_library(federation_common
   VECTORIZED aggregator/strategies/updates.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
-             secagg/common/shamir.cpp optimizer/second_moments.cpp optimizer/output_updates.cpp
+             secagg/common/shamir.cpp common/parts/second_moments.cpp common/parts/output_part.cpp
   COLD adapter aggregator/strategies common evaluation optimizer report secagg/common
        ${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp
   LIBS protocol_core model_files privacy_accounting task_config PRIVATE Eigen3::Eigen PkgConfig::RE2)

@@ -70,6 +70,7 @@ LAYERS: dict[str, list[str]] = {
                                    "crypto/lwe/server", "federation/protocol/core",
                                    "model/core/frozen_weights.hpp", "model/core/weights.hpp"],
     "federation/common": ["base", "crypto/core", "federation/protocol/core",
+                          "federation/common/parts/parts.hpp",
                           "task/notes/read_options.hpp", "task/config",
                           "model/training/schedule.hpp", "model/files/open_weights.hpp",
                           "model/lora/lora_config.hpp", "model/transformer/transformer_options.hpp",

@@ -41,7 +41,7 @@ DevicePatients device_patients(const StepProbe& probe, std::size_t count) {
   std::size_t size = std::min<std::size_t>(probe.config().training.max_note_tokens,
                                            probe.base_model().config->max_context);
   const std::size_t shortest = std::min<std::size_t>(size, 15);
-  const auto head = probe.config().has_head() ? task::make_head(probe.config().task) : nullptr;
+  const auto head = federation::first_local_part(probe.config())->task_head();
   DevicePatients patients(count);
   for (std::size_t i = 0, next = 0; i <= count; ++i, size = std::max(shortest, size / 3)) {
     federation::TokenSequence sequence = federation::dummy_sequence(size, head.get());

@@ -19,6 +19,7 @@
 #include "base/file.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/client/backend/hidden_states.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/run_record.hpp"
 #include "model/files/open_weights.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -234,10 +235,11 @@ class RunAudit {
     HIPPOCRYPT_TRY_VOID(audit_sensitivity(hospital->name, options, steps));
     progress_.advance(1);
     if (config_->privacy.constant_time) {
-      if (config_->head.rounds > 0)
-        HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_round_time(options, steps, true)));
-      if (config_->trains_lora())
-        HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_round_time(options, steps)));
+      for (const federation::Stage& stage : federation::Parts{*config_}.stages()) {
+        if (stage.steps == 0) continue;
+        HIPPOCRYPT_TRY_VOID(
+            add_or_skip(hospital->name, check_round_time(options, steps, !stage.passes_model())));
+      }
     } else if (!config_->encryption.uses_server() || config_->head.rounds > 0) {
       report_.skipped.emplace_back(
           "round time: without privacy.constant_time the duration of a round depends on its batch "
@@ -288,7 +290,7 @@ class RunAudit {
             add_or_skip(hospital.name, check_feature_traffic(site_options(*index))));
         progress_.end("done");
       }
-      if (!config_->trains_lora()) return {};
+      if (!federation::Parts{*config_}.model_stage()) return {};
       const std::size_t usual = request_.quick ? 8 : 30;
       const std::size_t steps = request_.server_steps > 0 ? request_.server_steps : usual;
       progress_.begin("server's view of " + hospital.name, steps + 1);

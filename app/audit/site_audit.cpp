@@ -214,8 +214,8 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
   HIPPOCRYPT_TRY(const auto site, scratch_site(options, *local.model, std::move(opened.plan),
                                                oracle->get(), 1, tiles));
   const federation::Watcher watcher{.is_stopped = [&] { return !stopped(options); }};
-  HIPPOCRYPT_TRY_VOID(config.uses_features() ? site->prepare_scale(*oracle)
-                                             : site->prepare(*oracle, watcher));
+  HIPPOCRYPT_TRY_VOID(federation::Parts{config}.stored_rows() ? site->prepare_scale(*oracle)
+                                                              : site->prepare(*oracle, watcher));
   const bool is_constant = tiles == SentTiles::constant;
   oracle->set_capacity(
       is_constant ? federation::step_room(config.training, config.encryption).pass_tokens : 0);

@@ -5,8 +5,6 @@
 
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/features/answer_features.hpp"
-#include "federation/client/inputs/computed_input.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -20,32 +18,12 @@ federation::FederationConfig probe_config(federation::FederationConfig config, d
   config.adapter.rank = std::max<decltype(config.adapter.rank)>(config.adapter.rank, 2);
   config.adapter.alpha = scale * config.adapter.rank;
   config.encryption.train_tiles *= most_probe_units;
-  if (config.adapter.is_activated())
+  if (config.training.max_patient_answer_tokens > 0)
     config.training.max_patient_answer_tokens = config.training.max_patient_tokens;
   config.privacy.sampling_rate = 1;
   config.privacy.expected_lot = 1;
   config.training.learning_rate = config.head.learning_rate = 0;
   return config;
-}
-
-/// The audit's own sequences have no answers, so an activated adapter gets their second halves.
-void mark_first_halves_as_input(std::vector<federation::DataUnit>& units) {
-  for (federation::DataUnit& unit : units) {
-    for (federation::TokenSequence& sequence : unit.sequences)
-      federation::take_as_input(sequence, (sequence.size() - 1) / 2);
-  }
-}
-
-/// Selects every second token, with rows of this size. Above 0, it also is that of the whitening.
-void fill_output_adapter(double size, SeededSequence& random, model::LoraAdapter& adapter) {
-  const model::OutputLayout layout = adapter.config().output();
-  const std::span<float> values = adapter.output().values();
-  for (std::size_t slot = 0; slot < layout.slots; ++slot)
-    layout.slots_in(values)[slot] = static_cast<float>(2 * slot + 1);
-  if (size == 0) return;
-  for (const std::span<float> part : {layout.rows_in(values), layout.whitening_in(values)}) {
-    for (float& value : part) value = static_cast<float>((2 * random.uniform() - 1) * size);
-  }
 }
 
 double norm_of_difference(const StepSum& a, const StepSum& b, const StepSum* c = nullptr) {
@@ -94,24 +72,25 @@ StepProbe::StepProbe(const SiteAuditOptions& options, const LocalSteps& steps,
 
 std::vector<ProbeAdapter> StepProbe::phases() const {
   std::vector<ProbeAdapter> honest;
-  const std::uint64_t selection = federation::TrainingPhases::of(*config_).selection_steps;
-  if (selection > 0) honest.push_back({.size = 0});
-  if (config_->trains_output()) honest.push_back({.size = 0, .step = selection - 1});
-  if (config_->head_steps() > selection) honest.push_back({.size = 0, .step = selection});
-  if (config_->trains_lora()) honest.push_back({.step = config_->head_steps()});
+  const federation::TrainingPhases training{*config_};
+  for (const federation::Phase& phase : training.all()) {
+    if (phase.steps == 0) continue;
+    honest.push_back({.step = phase.first_step});
+    if (!phase.passes_model()) honest.back().size = 0;
+  }
   return honest;
 }
 
 Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
                                std::vector<federation::DataUnit> units) {
   HIPPOCRYPT_TRY_VOID(stopped(options_));
-  if (config_->adapter.is_activated()) mark_first_halves_as_input(units);
+  const auto part = federation::first_local_part(*config_);
   for (federation::DataUnit& unit : units) {
-    if (config_->trains_output())
-      std::ranges::for_each(unit.sequences, federation::mark_answer_rows);
+    for (federation::TokenSequence& sequence : unit.sequences) part->mark_trial(sequence);
   }
   HIPPOCRYPT_TRY(const auto site, site_of(std::move(units)));
-  if (adapter.step < config_->head_steps() || config_->adapter.is_activated()) {
+  const federation::Phase phase = site->model().phases.at(adapter.step);
+  if (!phase.passes_model() || site->model().last_stage.skips_inputs) {
     HIPPOCRYPT_TRY_VOID(
         site->prepare(*oracle_, {.is_stopped = [&] { return !stopped(options_); }}));
   }
@@ -130,9 +109,8 @@ Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
     sum.seconds = report.work.count();
   };
   HIPPOCRYPT_TRY_VOID(site->trainer().take_steps({1, adapter.step, 1}, values, never, on_step));
-  const federation::Phase phase = site->model().phases.at(adapter.step);
-  if (phase.part != model::FlatPart::lora)
-    sum.head_values = phase.is_head_alone() ? sum.values.size() : plan_.adapter.head().size();
+  if (phase.trains_head) sum.head_values = plan_.adapter.head().size();
+  if (!phase.passes_model()) sum.head_values = sum.values.size();
   return sum;
 }
 
@@ -169,7 +147,8 @@ std::vector<float> StepProbe::values_of(const ProbeAdapter& probe) const {
     for (float& value : part->values())
       value = static_cast<float>((2 * random.uniform() - 1) * probe.head);
   }
-  if (config_->trains_output()) fill_output_adapter(probe.head, random, adapter);
+  for (const auto& part : federation::Parts{*config_})
+    part->fill_for_audit(probe.head, random, adapter);
   return federation::gather_values(adapter, federation::trainable_of(config_->adapter.mode),
                                    model_.config);
 }

@@ -28,13 +28,13 @@ void cut_rows(federation::TokenSequence& note) {
 
 /// Returns the beginnings of the first notes of some patients. Their lengths differ, so that every
 /// token changes its place when one of them is left out.
-std::vector<federation::DataUnit> probe_units(const std::vector<federation::DataUnit>& all,
-                                              bool has_head) {
+std::vector<federation::DataUnit> probe_units(const std::vector<federation::DataUnit>& all) {
   const std::size_t count = std::min(most_probe_units, all.size());
   std::vector<federation::DataUnit> units;
   for (std::size_t i = 0; i < count; ++i) {
     federation::TokenSequence note = all[i * all.size() / count].sequences.front();
-    if (!has_head) note.rows.clear();  // Those of an output adapter follow from the learned tokens.
+    // Rows without targets of their own follow from the learned tokens.
+    if (note.row_targets.empty()) note.rows.clear();
     note.tokens.resize(std::min(note.size(), probe_tokens - 1 - i));
     note.learned.assign(note.size(), note.rows.empty());
     note.learned.front() = false;
@@ -83,11 +83,12 @@ Result<std::vector<ProbeAdapter>> adapters_of_phase(StepProbe& probe, const Prob
                                                     const ProbeAdapter& honest) {
   const std::uint64_t step = honest.step;
   std::vector<ProbeAdapter> adapters{honest};
-  if (probe.config().uses_features()) {
+  const federation::Parts parts{probe.config()};
+  if (parts.stored_rows()) {
     for (const double head : {huge_size, double{federation::max_adapter_value}})
       adapters.push_back({.size = honest.size, .head = head, .step = step});
   }
-  if (!probe.config().trains_lora()) return adapters;
+  if (!parts.model_stage()) return adapters;
   adapters.push_back({.size = huge_size, .step = step});
   adapters.push_back({.size = cancelling_size, .cancels = true, .step = step});
   HIPPOCRYPT_TRY(adapters.emplace_back(), overflowing_adapter(probe, units, step));
@@ -108,7 +109,7 @@ Result<Distances> largest_distances(StepProbe& probe, const ProbeUnits& units) {
 
 Result<privacy::audit::CheckResult> check_step_sensitivity(StepProbe& probe) {
   const std::string name = "step sensitivity";
-  const ProbeUnits units = probe_units(probe.units(), probe.config().has_head());
+  const ProbeUnits units = probe_units(probe.units());
   if (units.size() < 2) {
     return Error{Errc::out_of_range, "the sensitivity of a step needs at least two patients"};
   }

@@ -65,6 +65,11 @@ void annotate_for(const task::TaskConfig& task, notes::NoteFile& file) {
   }
 }
 
+/// Only a model that generates can learn from plain text.
+bool needs_annotations(const StepProbe& probe) {
+  return !federation::Parts{probe.config()}.readout().generates;
+}
+
 Result<StepSum> sum_of_notes(StepProbe& probe, privacy::PrivacyUnit unit, const DataMaker& make,
                              const NotePreparation& preparation, const ProbeAdapter& phase,
                              std::span<const hippocrypt::Note> trained) {
@@ -78,7 +83,7 @@ Result<StepSum> sum_of_notes(StepProbe& probe, privacy::PrivacyUnit unit, const 
   training.max_note_tokens = training.max_patient_tokens = limit;
   federation::TextCodec codec = probe.base_model().codec();
   codec.deidentify = preparation.deidentifies;
-  if (probe.config().has_head()) {
+  if (needs_annotations(probe)) {
     codec.task = probe.config().task;
     codec.task.window = limit / 2;
     annotate_for(codec.task, file);
@@ -101,7 +106,7 @@ Result<privacy::audit::CheckResult> check_unit_sensitivity(StepProbe& probe,
   UnitEffect largest;
   std::string figures;
   for (const NotePreparation& way : note_preparations) {
-    if (probe.config().has_head() && !way.has_task) continue;
+    if (needs_annotations(probe) && !way.has_task) continue;
     UnitEffect effect;
     for (const ProbeAdapter& phase : probe.phases()) {
       const auto sum = [&](auto part) { return sum_of_notes(probe, unit, make, way, phase, part); };

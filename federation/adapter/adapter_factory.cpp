@@ -1,16 +1,14 @@
 #include "federation/adapter/adapter_factory.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "base/byte_reader.hpp"
 #include "base/gemm/gemm.hpp"
 #include "federation/adapter/frozen_factor.hpp"
 #include "federation/adapter/matrix_scales.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/files/adapter_lora.hpp"
-#include "task/config/head_outputs.hpp"
-#include "task/config/name_layout.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -42,28 +40,6 @@ Status check_basis(const model::LoraConfig& lora, const model::ModelConfig& mode
   return {};
 }
 
-/// Finds the encoder's matrix that does the work of a decoder's. Several may share one.
-model::LoraTarget encoder_counterpart(const model::ModelConfig& encoder, model::LoraTarget target) {
-  using Indices = std::array<std::uint8_t, model::lora_target_count>;
-  constexpr Indices separate{0, 1, 2, 3, 4, 4, 5}, fused{0, 0, 0, 1, 2, 2, 3};
-  const Indices& indices = encoder->modules().matrices.size() == 4 ? fused : separate;
-  return static_cast<model::LoraTarget>(indices.at(static_cast<std::size_t>(target)));
-}
-
-/// Gives `literal` the output adapter that the run trains, or else that of its start, if any.
-Status add_output_adapter(const FederationConfig& config, const model::ModelConfig& model_config,
-                          model::LoraLiteral& literal) {
-  if (!config.adapter.start.empty()) {
-    HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(config.adapter.start, model_config));
-    literal.output_slots = start.config().output().slots;
-  }
-  if (!config.trains_output()) return {};
-  literal.output_slots = std::max<std::size_t>(literal.output_slots, config.head.output_tokens);
-  literal.trains_output = true;
-  literal.has_selector = config.adapter.sentence_selector;
-  return {};
-}
-
 /// Returns `loaded` in the shape `wanted`, which differs only by more room for an output adapter or
 /// by a sentence selector. Errors: mismatch (it has less room).
 Result<model::LoraAdapter> with_output_of(const model::LoraAdapter& loaded,
@@ -86,92 +62,36 @@ Result<model::LoraAdapter> with_output_of(const model::LoraAdapter& loaded,
   return adapter;
 }
 
-/// A run that trains only a head carries the LoRA of its start, if any, unchanged.
-Result<model::LoraLiteral> configured_lora(const FederationConfig& config,
-                                           const model::ModelConfig& model_config) {
-  const AdapterConfig& adapter = config.adapter;
-  if (!config.trains_lora()) {
-    if (adapter.start.empty()) return model::LoraLiteral{.targets = {}};
-    HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(adapter.start, model_config));
-    return start.config().literal();
-  }
-  const std::size_t layers = config.layers_used(model_config->blocks);
-  if (adapter.last_blocks() > layers) {
-    return Error{Errc::invalid_config,
-                 "adapter.blocks is \"" + adapter.blocks + "\", but the model has only " +
-                     std::to_string(layers) + " layers" +
-                     (config.has_head() ? " below its head" : "") + "; lower the number"};
-  }
-  HIPPOCRYPT_TRY(auto targets, adapter_targets(adapter, model_config));
-  return model::LoraLiteral{
-      adapter.rank, adapter.alpha,        std::move(targets),       adapter.first_block(layers),
-      {},           adapter.invocation(), adapter.sentence_selector};
-}
-
 }  // namespace
-
-model::HeadShape head_shape_of(const task::TaskConfig& task, std::size_t layer) {
-  using enum model::HeadShape::Kind;
-  // Other software must not put the labels of different fields into one softmax.
-  const auto of_labels = task.multi_label || !task.fields.empty() ? several_labels : one_label;
-  const task::NameLayout names{task};
-  return {layer, task::head_layout(task).has_tags() ? tags : of_labels,
-          task::head_output_names(task), names.stored(), names.scratch()};
-}
-
-void initialize_head(const task::TaskConfig& task, model::LoraAdapter& adapter) {
-  const std::vector<float> biases = task::initial_head_biases(task);
-  for (std::size_t k = 0; k < biases.size(); ++k) adapter.head().row(k).back() = biases[k];
-  initialize_name_values(task, adapter.names().values());
-}
-
-Result<std::vector<model::LoraTarget>> adapter_targets(const AdapterConfig& config,
-                                                       const model::ModelConfig& model_config) {
-  std::vector<model::LoraTarget> targets;
-  for (const auto& name : config.targets) {
-    const auto of_decoder = model::lora_target_named({}, name);
-    auto target = model::lora_target_named(model_config->modules(), name);
-    if (model_config->is_encoder() && of_decoder)
-      target = encoder_counterpart(model_config, *of_decoder);
-    if (!target) return target.error();
-    if (!model_config->is_encoder() || std::ranges::count(targets, *target) == 0)
-      targets.push_back(*target);
-  }
-  return targets;
-}
-
-model::Trainable trainable_of(AdapterMode mode) {
-  switch (mode) {
-    case AdapterMode::ffa:
-      return model::Trainable::b_only;
-    case AdapterMode::lora:
-    case AdapterMode::rolora:
-      return model::Trainable::both;
-    case AdapterMode::fed_sb:
-      return model::Trainable::core;
-  }
-  return model::Trainable::b_only;
-}
 
 Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
                                                 const model::ModelConfig& model_config) {
-  if (model_config->is_encoder() && !config.has_head()) {
+  const Parts parts{config};
+  if (model_config->is_encoder() && parts.readout().generates) {
     return Error{Errc::unsupported,
                  config.model.path.string() +
                      " is an encoder, which learns only extraction and classification; set "
                      "task.type to one of them, choose a decoder, or use a fine-tuned encoder as "
                      "it is with `hippocrypt extract` or `hippocrypt classify`"};
   }
-  HIPPOCRYPT_TRY(model::LoraLiteral literal, configured_lora(config, model_config));
-  if (config.has_head()) literal.head = head_shape_of(config.task, config.head.layer);
-  if (!config.has_head()) HIPPOCRYPT_TRY_VOID(add_output_adapter(config, model_config, literal));
+  model::LoraLiteral literal{.targets = {}};
+  if (!config.adapter.start.empty()) {
+    // The run carries what it does not train, except a selector, which its settings must name.
+    HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(config.adapter.start, model_config));
+    literal = start.config().literal();
+    literal.has_selector = false;
+  }
+  for (const auto& part : parts) {
+    HIPPOCRYPT_TRY_VOID(part->add_shape(model_config, literal));
+    part->add_training_room(literal);
+  }
   HIPPOCRYPT_TRY(const auto lora, model::LoraConfig::create(literal, model_config));
   if (config.adapter.mode == AdapterMode::fed_sb) {
     HIPPOCRYPT_TRY_VOID(check_basis(lora, model_config));
   }
   auto adapter =
       model::initial_adapter(model_config, lora, init_of(config.adapter.mode), config.run.seed);
-  if (config.has_head()) initialize_head(config.task, adapter);
+  for (const auto& part : parts) part->initialize(adapter);
   if (!config.adapter.start.empty()) {
     HIPPOCRYPT_TRY_VOID(begin_with_start(config, model_config, adapter));
   }
@@ -184,11 +104,10 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
 Result<model::LoraAdapter> with_output_of_run(model::LoraAdapter loaded,
                                               const FederationConfig& config,
                                               const model::ModelConfig& model_config) {
-  if (!config.trains_output()) return loaded;
-  model::LoraLiteral literal = loaded.config().literal();
-  literal.output_slots = std::max<std::size_t>(literal.output_slots, config.head.output_tokens);
-  literal.trains_output = true;
-  HIPPOCRYPT_TRY(const auto wanted, model::LoraConfig::create(std::move(literal), model_config));
+  model::LoraLiteral trained = loaded.config().literal();
+  for (const auto& part : Parts{config}) part->add_training_room(trained);
+  if (!trained.trains_output) return loaded;
+  HIPPOCRYPT_TRY(const auto wanted, model::LoraConfig::create(std::move(trained), model_config));
   return with_output_of(loaded, wanted, model_config);
 }
 

@@ -5,24 +5,10 @@
 #include <vector>
 
 #include "base/sha256.hpp"
-#include "federation/common/federation_config.hpp"
-#include "model/lora/lora_adapter.hpp"
+#include "federation/common/parts/head_part.hpp"
+#include "federation/common/parts/lora_part.hpp"
 
 namespace hippocrypt::federation {
-
-/// What travels and is kept; RoLoRA trains one half of it in a round.
-model::Trainable trainable_of(AdapterMode mode);
-
-/// Returns the head of a task that takes one.
-model::HeadShape head_shape_of(const task::TaskConfig& task, std::size_t layer);
-
-/// Gives an adapter with that head, which is all zero, the values of an untrained one.
-void initialize_head(const task::TaskConfig& task, model::LoraAdapter& adapter);
-
-/// Returns the matrices that adapter.targets names. An encoder takes its own names and those of a
-/// decoder. Errors: out_of_range.
-Result<std::vector<model::LoraTarget>> adapter_targets(const AdapterConfig& config,
-                                                       const model::ModelConfig& model_config);
 
 /// FFA-LoRA and RoLoRA: A orthonormal; Fed-SB: the basis of B too, drawn without a look at data
 /// (LoRA-SB's own start takes a first gradient, which would have to be paid for); plain LoRA: A

@@ -8,7 +8,6 @@
 
 #include "base/allocation.hpp"
 #include "federation/client/data/task_windows.hpp"
-#include "federation/client/data/text_beginning.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/training/full_batch.hpp"
@@ -24,27 +23,21 @@ namespace hippocrypt::federation {
 namespace {
 
 bool reads_features_only(LocalSite& site) {
-  return site.model().has_features() && !site.config().trains_lora();
+  return site.model().first_part->has_store() && !site.model().last_stage.passes_model();
 }
 
 struct Opened {
   std::shared_ptr<const SharedModel> model;
   LocalPlan plan;
-  std::vector<Setting> text_beginning;  ///< to be kept with the run
 };
 
-/// Texts begin as an earlier process of the hospital had them. Errors: those of load_round_state
-/// and make_local_plan.
+/// Errors: those of make_local_plan.
 Result<Opened> open_notes(const HospitalOptions& options, TextCodec codec,
                           const model::ModelConfig& shape) {
   codec.memo = options.resources.tokens;
-  if (DurableRounds::is_begun(options.folder) && !text_beginning(codec).empty()) {
-    HIPPOCRYPT_TRY(const auto state, load_round_state(DurableRounds::state_file(options.folder)));
-    if (state) keep_text_beginning(state->training.settings, codec);
-  }
   HIPPOCRYPT_TRY(auto plan, make_local_plan(*options.config, options.index, codec, shape,
                                             options.resources.notes.get()));
-  return Opened{options.model, std::move(plan), text_beginning(codec)};
+  return Opened{options.model, std::move(plan)};
 }
 
 /// The plan comes first where there is a choice: what is wrong with the notes shows at once.
@@ -91,9 +84,7 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
   const auto slot = WorkSlots::acquire(options.slots.get());
   HIPPOCRYPT_TRY(auto opened, open(options, server, watcher));
   options.model = std::move(opened.model);
-  HIPPOCRYPT_TRY(auto hospital, create(std::move(options), std::move(opened.plan), server));
-  if (!hospital->is_measured_) hospital->rounds_->note_settings(std::move(opened.text_beginning));
-  return hospital;
+  return create(std::move(options), std::move(opened.plan), server);
 }
 
 Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options, LocalPlan plan,
@@ -116,7 +107,6 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options, Loca
   if (is_private(config.privacy)) {
     const bool is_begun = site.ledger_mode == privacy::LedgerMode::must_exist;
     HIPPOCRYPT_TRY(allowance, StepAllowance::open(options.folder, is_begun));
-    if (!allowance) keep_earlier_noise(config, plan.params);
   }
   ScoredUnits scored = std::move(plan.scored);
   if (options.resources.pairs_losses) hospital->paired_.emplace(plan.data, model.config->vocab);
@@ -183,7 +173,8 @@ Status Hospital::prepare(const Watcher& watcher) {
   site_->random().seek("constant time", 0, 0, 0);
   LocalModel& local = site_->model();
   const std::size_t heldout = eval_capacity(site_->config().encryption);
-  const Seconds stored = local.has_features() ? time_stored_batch(local, heldout) : Seconds{};
+  const bool has_store = local.first_part->has_store();
+  const Seconds stored = has_store ? time_stored_batch(local, heldout) : Seconds{};
   HIPPOCRYPT_TRY(const Seconds full_batch, reads_features_only(*site_)
                                                ? Result<Seconds>{stored}
                                                : time_full_batch(local, watcher));
@@ -193,10 +184,9 @@ Status Hospital::prepare(const Watcher& watcher) {
   site_->trainer().use_constant_time({full_batch * (may_repeat ? 3 : 1), *interrupt_},
                                      {stored, *interrupt_});
   watcher.note(Notice::info(
-      "constant_time",
-      fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
-                  local.has_features() && site_->config().trains_lora() ? " of LoRA" : "",
-                  step_time().count())));
+      "constant_time", fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
+                                   has_store && local.last_stage.passes_model() ? " of LoRA" : "",
+                                   step_time().count())));
   return {};
 }
 
@@ -229,7 +219,7 @@ Status Hospital::adopt_start(const RoundStart& start) {
   HIPPOCRYPT_TRY(const auto expected, site_->first_values());
   if (values == expected) return {};
   const model::LoraAdapter first = site_->trainer().adapter_of(values);
-  if (is_late && site_->model().has_features_for(first)) return {};
+  if (is_late && site_->model().first_part->has_store_for(first)) return {};
   const Watcher watcher{.is_stopped = [this] { return interrupt_ && interrupt_->load(); }};
   HIPPOCRYPT_TRY_VOID(site_->prepare_features(*oracle_, first, watcher));
   HIPPOCRYPT_TRY(report_.loss_before, loss_of(values, WorkKind::training, start.round));

@@ -135,10 +135,7 @@ Status LocalSite::set_up_trainer(LocalPlan plan, model::LinearOracle& backend) {
   model_.emplace(LocalModel{config(), model_config_, engine_->params(), backend, transformer,
                             std::move(plan.adapter), options_.threads, is_padded, cache_folder()});
   model_->frozen_prefix.tokens = std::move(plan.data.prefix);
-  if (config().has_head()) {
-    model_->phases.taught_rows = task::taught_outputs(
-        config().task, config().hospitals[options_.index].note_fields.annotated);
-  }
+  model_->phases.teach_only(hospital().note_fields.annotated);
   if (forward_) {
     model_->inputs = [this](model::Batch& batch, const HiddenStates::Sequences& sequences) {
       forward_->fill(batch, sequences);

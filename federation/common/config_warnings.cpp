@@ -1,6 +1,7 @@
 #include "federation/common/config_warnings.hpp"
 #include "base/text_table.hpp"
 #include "federation/common/activated_run.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/common/run_settings.hpp"
 #include "privacy/statement/clauses.hpp"
 #include "task/config/input_template.hpp"
@@ -12,7 +13,7 @@ namespace {
 /// Lists the settings of LoRA that differ from their defaults in a run that trains only a head.
 std::vector<std::string> unused_lora_settings(const FederationConfig& config) {
   std::vector<std::string> keys;
-  if (config.trains_lora()) return keys;
+  if (Parts{config}.model_stage()) return keys;
   const AdapterConfig adapter;
   const TrainingConfig training;
   for (const auto& [key, is_set] :
@@ -54,8 +55,9 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
         "its epsilon adds to that of any start; to try cohorts, leave out --practice and set "
         "HIPPOCRYPT_HOME to an empty folder"));
   }
+  const Stage first = Parts{config}.stages().front();
   if (const auto keys = unused_lora_settings(config); !keys.empty()) {
-    const std::string trained = config.has_head() ? "a head" : "an output adapter";
+    const std::string trained = first.with_article;
     warnings.push_back(Notice::warning(
         "no_lora_rounds", "this run trains only " + trained + ", so it ignores " +
                               word_list(keys, "and") +
@@ -71,9 +73,8 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
   warnings.insert(warnings.end(), config.warnings.begin(), config.warnings.end());
   if (const auto unfilled = placeholder_warning(config.task)) warnings.push_back(*unfilled);
   const bool is_kept = config.training.hidden_states == StateKeeping::keep;
-  const bool is_activated = config.adapter.is_activated();
   const bool keeps_states =
-      sends_inputs(config) || (is_kept && (config.adapter.last_blocks() > 0 || is_activated));
+      sends_inputs(config) || (is_kept && (config.adapter.last_blocks() > 0 || first.skips_inputs));
   // For the task generation, each hospital counts the examples that this leaves out.
   if (config.task.is_declared() && type_of(config.task).has_windows &&
       (config.dp_forward || keeps_states)) {
@@ -85,7 +86,8 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
             ", a patient's windows are drawn once and not afresh in every step, so text beyond "
             "training.max_patient_tokens is never learned; raise that setting to use more of it"));
   }
-  if (config.has_head() && config.head.rounds > 0 && config.privacy.constant_time) {
+  if (first.rows && first.rows->unit_tokens > 0 && first.steps > 0 &&
+      config.privacy.constant_time) {
     warnings.push_back(Notice::warning(
         "fixed_windows",
         "with privacy.constant_time, the head learns from one draw of each patient's windows, and "

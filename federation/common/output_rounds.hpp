@@ -8,7 +8,7 @@
 
 namespace hippocrypt::federation {
 
-enum class OutputPhase : std::uint8_t { none, token_counts, second_moments, rows };
+enum class OutputPhase : std::uint8_t { token_counts, second_moments, rows };
 
 struct OutputRounds {
   /// The whitening is refined so many times, each from the moments under the one before.
@@ -18,18 +18,12 @@ struct OutputRounds {
   std::uint32_t counts = 0, of_stage = 0, all = 0;
 
   static OutputRounds of(const FederationConfig& config) {
-    if (!config.trains_output() || config.head.rounds == 0) return {};
+    if (config.head.rounds == 0) return {};
     const std::uint32_t rounds = config.head.rounds;
     return {std::max(1U, rounds / 8), std::max(1U, rounds / 40), rounds};
   }
   std::uint32_t moments() const { return stages * of_stage; }
   std::uint32_t before_rows() const { return counts + moments(); }
-  /// Rounds count from 0.
-  OutputPhase at(std::uint64_t round) const {
-    if (round >= all) return OutputPhase::none;
-    if (round < counts) return OutputPhase::token_counts;
-    return round < before_rows() ? OutputPhase::second_moments : OutputPhase::rows;
-  }
 };
 
 }  // namespace hippocrypt::federation

@@ -9,7 +9,7 @@
 #include <bit>
 #include <cmath>
 
-#include "federation/common/federation_config.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::federation {
 
@@ -32,7 +32,8 @@ inline int share_log2_sigma(const FederationConfig& config) {
 /// is large, so it travels in round 1, and again in rounds 2, 4, 8 and so on, in case one was
 /// skipped.
 inline bool carries_whitening(const FederationConfig& config, std::uint32_t round) {
-  return config.shares_noise() && config.has_head() &&
+  const auto rows = Parts{config}.stored_rows();
+  return config.shares_noise() && rows && rows->has_public_whitening &&
          round <= std::min(config.head.rounds, config.run.rounds) && std::has_single_bit(round);
 }
 

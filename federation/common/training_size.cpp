@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "base/parse.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -25,9 +26,8 @@ std::string rounded_text(double value) {
 std::optional<TrainingSize> TrainingSize::of(const FederationConfig& config) {
   if (config.evaluation.only) return std::nullopt;
   const double steps = static_cast<double>(config.run.rounds) * config.run.steps_per_round;
-  return TrainingSize{
-      steps * config.privacy.sampling_rate, config.batch_size(),
-      config.trains_lora() ? config.training.learning_rate : config.head.learning_rate};
+  return TrainingSize{steps * config.privacy.sampling_rate, config.batch_size(),
+                      Parts{config}.last_stage().learning_rate};
 }
 
 std::optional<TrainingSize> TrainingSize::of(const events::RunStart& start, std::uint32_t rounds) {

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "base/text_table.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 #include "task/config/verdict_rule.hpp"
 
@@ -118,7 +119,7 @@ EvaluationResult EvaluationResult::of(const FederationConfig& config) {
           config.training_rounds(),
           {},
           config.hospitals.size(),
-          config.has_head() && config.adapter.start.empty(),
+          !Parts{config}.readout().answers_untrained,
           type_of(config.task).has_free_answers && !config.evaluation.counts_patients()};
 }
 

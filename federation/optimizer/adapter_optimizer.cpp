@@ -4,11 +4,15 @@
 
 #include <algorithm>
 
-#include "base/gemm/gemm.hpp"
-#include "federation/optimizer/output_updates.hpp"
-
 namespace hippocrypt::federation {
 namespace {
+
+/// Returns the settings of a phase's optimizer, given those for LoRA.
+TrainingConfig optimizer_of(const Phase& phase, const TrainingConfig& training) {
+  constexpr double stored_rows_momentum = 0.8;
+  if (phase.passes_model()) return training;
+  return {.optimizer = OptimizerKind::sgd, .momentum = stored_rows_momentum};
+}
 
 OptimizerState zero_state(OptimizerKind kind, std::size_t size) {
   if (kind == OptimizerKind::sgd) return model::SgdState{std::vector<float>(size)};
@@ -36,7 +40,7 @@ Result<AdapterOptimizer> AdapterOptimizer::create(const FederationConfig& config
   const TrainingConfig& training = config.training;
   // The settings are checked here, so that no step can fail after it was charged.
   HIPPOCRYPT_TRY(auto checked, kind_of(training, zero_state(training.optimizer, 0)));
-  const std::uint64_t steps = std::max<std::uint64_t>(TrainingPhases::of(config).lora_steps, 1);
+  const std::uint64_t steps = std::max<std::uint64_t>(config.lora_steps(), 1);
   const model::ScheduleOptions options{training.schedule, training.learning_rate,
                                        training.final_learning_rate, training.warmup_steps, steps};
   HIPPOCRYPT_TRY(const auto schedule, model::Schedule::create(options));
@@ -46,7 +50,8 @@ Result<AdapterOptimizer> AdapterOptimizer::create(const FederationConfig& config
 AdapterOptimizer::AdapterOptimizer(const FederationConfig& config, model::LoraAdapter& adapter,
                                    double clip, model::Schedule schedule, Kind kind)
     : training_{config.training},
-      phases_{TrainingPhases::of(config)},
+      phases_{config},
+      steps_per_round_{config.run.steps_per_round},
       schedule_{schedule},
       adapter_{&adapter},
       clip_{clip},
@@ -55,54 +60,34 @@ AdapterOptimizer::AdapterOptimizer(const FederationConfig& config, model::LoraAd
 }
 
 void AdapterOptimizer::begin(Phase phase) {
-  const TrainingConfig training = phase.optimizer(training_);
+  const TrainingConfig training = optimizer_of(phase, training_);
   kind_ = kind_of(training, zero_state(training.optimizer, phase.size(*adapter_))).value();
   phase_ = phase;
 }
 
 double AdapterOptimizer::rate_at(std::uint64_t step) const {
-  if (step >= phases_.head_steps) return schedule_.at(step - phases_.head_steps);
-  // The head's rate is constant for half of its steps, and then falls linearly.
-  const std::uint64_t first = phases_.selection_steps;
-  if (step < first) return 0;
+  const Phase phase = phases_.at(step);
+  if (phase.passes_model()) return schedule_.at(step - phase.first_step);
+  if (phase.fills_table) return 0;
+  // On stored rows, the rate is constant for half of the steps, and then falls linearly.
   const double left =
-      1 - static_cast<double>(step - first) / static_cast<double>(phases_.head_steps - first);
-  return phases_.head_rate * std::clamp(2 * left, 0.0, 1.0);
+      1 - static_cast<double>(step - phase.first_step) / static_cast<double>(phase.steps);
+  return phase.peak_rate * std::clamp(2 * left, 0.0, 1.0);
 }
 
 void AdapterOptimizer::step(std::uint64_t step, std::vector<float> gradient,
                             std::span<float> values, std::span<const float> whitening,
                             const Correction& correct) {
   if (phases_.at(step) != phase_) begin(phases_.at(step));
-  const auto descend = [&](std::span<float> moved, double rate) {
+  const auto descend = [&](std::span<float> moved) {
+    const double rate = phase_.passes_model() ? rate_at(step) : rate_at(step) / clip_;
+    if (correct && phase_.passes_model()) correct(moved, gradient, rate);
     std::visit([&](auto& kind) { kind.step(moved, gradient, rate); }, kind_);
   };
-  model::scatter<float>(values, phases_.trainable, *adapter_);
-  const auto share = static_cast<float>(1 / (clip_ * static_cast<double>(phases_.steps_per_round)));
-  if (phase_.output == OutputPhase::rows) {
-    std::vector<float> change(gradient.size());
-    descend(change, rate_at(step) / clip_);
-    move_output_rows(change, phases_.head_rate, *adapter_);
-  } else if (phase_.output != OutputPhase::none) {
-    add_to_table(phase_.output, gradient, share, *adapter_);
-  } else if (phase_.word_slice) {
-    for (std::size_t i = 0; float& value : adapter_->names().values().last(gradient.size()))
-      value += share * gradient[i++];
-  } else if (phase_.is_head_alone()) {
-    Matrix& head = adapter_->head();
-    HIPPOCRYPT_CHECK(whitening.size() == head.cols() * head.cols(), "the whitening is missing");
-    std::vector<float> change(gradient.size());
-    descend(change, rate_at(step) / clip_);
-    gemm<float>(Transpose::no, {change.data(), head.rows(), head.cols()}, Transpose::no,
-                {whitening.data(), head.cols(), head.cols()}, head.view(), true);
-    phases_.names.move(std::span{change}.subspan(head.size()), adapter_->names().values());
-  } else {
-    std::vector<float> moved = phase_.values(*adapter_);
-    if (correct) correct(moved, gradient, rate_at(step));
-    descend(moved, rate_at(step));
-    model::scatter<float>(moved, phase_.factors, *adapter_, phase_.part);
-  }
-  model::gather<float>(*adapter_, phases_.trainable, values);
+  const auto share = static_cast<float>(1 / (clip_ * steps_per_round_));
+  model::scatter<float>(values, phases_.trainable(), *adapter_);
+  phase_.part->update(phase_, {gradient, share, whitening, descend}, *adapter_);
+  model::gather<float>(*adapter_, phases_.trainable(), values);
 }
 
 OptimizerState AdapterOptimizer::state() const {
@@ -111,7 +96,7 @@ OptimizerState AdapterOptimizer::state() const {
 
 Status AdapterOptimizer::restore(OptimizerState state, std::uint64_t last_step) {
   const Phase phase = phases_.at(last_step);
-  const TrainingConfig training = phase.optimizer(training_);
+  const TrainingConfig training = optimizer_of(phase, training_);
   const auto* const sgd = std::get_if<model::SgdState>(&state);
   if ((sgd != nullptr) != (training.optimizer == OptimizerKind::sgd)) {
     return Error{Errc::mismatch, fmt::format("the saved optimizer state does not belong to {}",

@@ -18,8 +18,8 @@ using OptimizerState = std::variant<model::AdamWState, model::SgdState>;
 /// Steps count from 0 over the whole run. The state starts anew whenever the phase changes.
 class AdapterOptimizer {
  public:
-  /// Every step overwrites `adapter`, which must outlive the optimizer. The steps of a head alone
-  /// are measured in the clipping norm `clip`. Errors: out_of_range (the settings of [training]).
+  /// Every step overwrites `adapter`. It and `config` must outlive the optimizer. Steps on stored
+  /// rows are measured in the clipping norm `clip`. Errors: out_of_range (those of [training]).
   static Result<AdapterOptimizer> create(const FederationConfig& config,
                                          model::LoraAdapter& adapter, double clip);
 
@@ -30,8 +30,7 @@ class AdapterOptimizer {
   /// Changes the gradient of a step that trains LoRA, given the values that it is for.
   using Correction =
       std::function<void(std::span<const float> values, std::span<float> gradient, double rate)>;
-  /// Moves `values`, the adapter's flat form. A head alone has a gradient for whitened features,
-  /// and needs the `whitening` matrix (hidden + 1, hidden + 1) to move its weights for raw ones.
+  /// Moves `values`, the adapter's flat form. A phase with a public whitening needs that matrix.
   void step(std::uint64_t step, std::vector<float> gradient, std::span<float> values,
             std::span<const float> whitening = {}, const Correction& correct = {});
 
@@ -49,6 +48,7 @@ class AdapterOptimizer {
 
   TrainingConfig training_;
   TrainingPhases phases_;
+  std::uint32_t steps_per_round_;
   model::Schedule schedule_;  ///< It covers the steps that train LoRA.
   model::LoraAdapter* adapter_;
   double clip_;

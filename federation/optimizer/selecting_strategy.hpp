@@ -1,6 +1,6 @@
 #pragma once
-// Selects words, or an output adapter's tokens, at the aggregator. That only post-processes a sum
-// which has noise.
+// Lets the trainable parts end each round at the aggregator, where they select words or tokens.
+// That only post-processes a sum which has noise.
 
 #include <memory>
 

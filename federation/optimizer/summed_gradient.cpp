@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "federation/aggregator/strategies/saved_state.hpp"
+#include "federation/common/parts/head_part.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "federation/optimizer/adapter_optimizer.hpp"
 #include "federation/secagg/common/configured.hpp"
@@ -14,12 +15,13 @@ namespace {
 
 class SummedGradient final : public Strategy {
  public:
-  /// `optimizer` works on `adapter`.
-  SummedGradient(std::unique_ptr<model::LoraAdapter> adapter, AdapterOptimizer optimizer,
-                 double range, double to_gradient)
-      : adapter_{std::move(adapter)},
+  /// `optimizer` refers to `config` and `adapter`.
+  SummedGradient(std::unique_ptr<const FederationConfig> config,
+                 std::unique_ptr<model::LoraAdapter> adapter, AdapterOptimizer optimizer,
+                 double to_gradient)
+      : config_{std::move(config)},
+        adapter_{std::move(adapter)},
         optimizer_{std::move(optimizer)},
-        range_{range},
         to_gradient_{to_gradient} {}
 
   Result<std::vector<float>> apply(std::span<const float> global,
@@ -31,7 +33,7 @@ class SummedGradient final : public Strategy {
     const std::uint64_t step = contributions.round - 1;
     const std::size_t width = adapter_->head().cols();
     const Phase phase = optimizer_.phases().at(step);
-    if (phase.has_public_whitening() && !phase.word_slice && whitening_.size() != width * width) {
+    if (phase.has_public_whitening() && !phase.fills_table && whitening_.size() != width * width) {
       return Error{Errc::unavailable,
                    "the head's whitening matrix was lost with a skipped round, and comes again in "
                    "the next round that is a power of two"};
@@ -88,7 +90,7 @@ class SummedGradient final : public Strategy {
   Status check_budgets(float mean_flag, std::size_t hospitals) {
     const auto all = static_cast<double>(hospitals);
     const double exhausted =
-        std::clamp(std::round(all * (1 - double{mean_flag} / range_)), 0.0, all);
+        std::clamp(std::round(all * (1 - double{mean_flag} / config_->secagg.range)), 0.0, all);
     note_ = exhausted > 0
                 ? fmt::format("{:g} of {} hospitals have no budget left and sent noise alone",
                               exhausted, hospitals)
@@ -97,9 +99,10 @@ class SummedGradient final : public Strategy {
     return {};
   }
 
+  std::unique_ptr<const FederationConfig> config_;
   std::unique_ptr<model::LoraAdapter> adapter_;
   AdapterOptimizer optimizer_;
-  double range_, to_gradient_;
+  double to_gradient_;
   std::optional<std::uint64_t> last_step_;
   std::vector<float> whitening_;
   std::string note_;
@@ -110,7 +113,8 @@ class SummedGradient final : public Strategy {
 Result<std::unique_ptr<Strategy>> summed_gradient_strategy(const FederationConfig& config,
                                                            model::LoraAdapter adapter) {
   auto kept = std::make_unique<model::LoraAdapter>(std::move(adapter));
-  HIPPOCRYPT_TRY(auto optimizer, AdapterOptimizer::create(config, *kept, config.privacy.clip));
+  auto settings = std::make_unique<const FederationConfig>(config);
+  HIPPOCRYPT_TRY(auto optimizer, AdapterOptimizer::create(*settings, *kept, config.privacy.clip));
   HIPPOCRYPT_TRY(const auto params, secagg::params_of(config));
   const double grid_unit =
       config.privacy.clip /
@@ -118,7 +122,7 @@ Result<std::unique_ptr<Strategy>> summed_gradient_strategy(const FederationConfi
   // The collector has read the integers as fixed point, and divided them by the contributors.
   const double to_gradient = grid_unit / params.scale() / config.privacy.expected_lot;
   return std::unique_ptr<Strategy>{std::make_unique<SummedGradient>(
-      std::move(kept), std::move(optimizer), config.secagg.range, to_gradient)};
+      std::move(settings), std::move(kept), std::move(optimizer), to_gradient)};
 }
 
 }  // namespace hippocrypt::federation

@@ -17,6 +17,7 @@ struct PredictionSummary {
   static constexpr std::size_t tokens = 2;        ///< the IDs of the likeliest tokens
   static constexpr std::size_t logits = tokens + likeliest;  ///< and their logits
   static constexpr std::size_t size = logits + likeliest;
+  static constexpr std::size_t stored_values = 2 * size;  ///< of 16 bits, in a file
 };
 
 /// A decoder as a hospital computes it. The references must outlive the object.

@@ -15,8 +15,7 @@ struct HeadInput {
   ClassifierHead::Pooling pooling = ClassifierHead::Pooling::none;
 
   static HeadInput of(const LoraAdapter& adapter) {
-    const LoraConfig& config = adapter.config();
-    const bool is_pooled = config.has_head() && config.head().kind != HeadShape::Kind::tags;
+    const bool is_pooled = adapter.config().head().kind != HeadShape::Kind::tags;
     return {adapter.blocks(),
             is_pooled ? ClassifierHead::Pooling::mean : ClassifierHead::Pooling::none};
   }

@@ -6,8 +6,8 @@
 #include <random>
 
 #include "federation/client/training/gradient_source.hpp"
-#include "federation/optimizer/output_updates.hpp"
-#include "federation/optimizer/second_moments.hpp"
+#include "federation/common/parts/output_part.hpp"
+#include "federation/common/parts/second_moments.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/lora/unit_gradient.hpp"
 #include "tests/federation/training_fixture.hpp"
@@ -52,7 +52,7 @@ class OutputAdapterTest : public testing::Test {
   /// Returns the integers that these units add to the sum of a phase.
   Integers contribution(const Values& values, OutputPhase output, std::vector<std::size_t> units) {
     local().load(values);
-    const Phase phase{.part = model::FlatPart::head, .output = output};
+    const Phase phase = local().phases.all().at(std::to_underlying(output));
     ClippedSum sum{phase.layers(local().adapter), local().params.rule(1, 1)};
     EXPECT_TRUE(gradient_source(local(), phase)->add({std::move(units)}, sum));
     EXPECT_EQ(sum.rejected(), 0U);

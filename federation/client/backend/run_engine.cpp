@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "base/guarded_call.hpp"
+#include "federation/common/parts/parts.hpp"
 #include "model/engine/torch_engine.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -33,14 +34,15 @@ class GuardedEngine final : public GradientEngine {
 }  // namespace
 
 Status check_engine(const FederationConfig& config) {
-  if (!config.has_head()) {
+  const Parts parts{config};
+  if (parts.readout().generates) {
     HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "learn to write text"));
   } else if (config.encryption.engine.type == EngineKind::supplied) {
     return Error{Errc::unsupported,
                  "a gradient engine of your own cannot train an encoder; use the built-in engine "
                  "or the PyTorch engine"};
   }
-  if (config.trains_output() && config.encryption.engine.type == EngineKind::supplied) {
+  if (parts.stored_rows() && config.encryption.engine.type == EngineKind::supplied) {
     return Error{Errc::unsupported,
                  "a gradient engine of your own cannot train an output adapter; set "
                  "head.output_tokens = 0, or use the built-in engine or the PyTorch engine"};

@@ -3,13 +3,16 @@
 #include <cstring>
 
 #include "base/flush_denormals.hpp"
-#include "federation/client/features/feature_bounds.hpp"
 #include "model/files/half.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 constexpr std::size_t summary_bytes = model::PredictionSummary::size * sizeof(float);
+
+std::size_t feature_width(const model::ModelConfig& shape) {
+  return shape->hidden + model::PredictionSummary::stored_values;
+}
 
 /// Keeps the states in bfloat16, and the summaries as they are.
 PackedRows pack_answer_rows(const Matrix& rows, const model::ModelConfig& shape) {

@@ -8,15 +8,12 @@
 
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_store.hpp"
-#include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/local_plan.hpp"
-#include "federation/common/activated_run.hpp"
+#include "federation/common/parts/parts.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-/// A unit's gradient is clipped, so further text would add time and little else.
-constexpr std::size_t most_feature_unit_tokens = 16'384;
 constexpr std::size_t most_feature_passes = 4'000'000;
 constexpr std::uint64_t default_feature_mib = 256;
 
@@ -29,6 +26,15 @@ void keep_timed_cases(DataUnit& unit) {
   if (cases.size() <= most_timed_cases) return;
   const std::uint64_t end = *std::next(cases.begin(), most_timed_cases);
   std::erase_if(unit.sequences, [end](const auto& window) { return window.document >= end; });
+}
+
+/// Returns the most tokens of one unit whose rows are stored.
+std::size_t feature_unit_tokens(const FederationConfig& config) {
+  const bool pads_units = config.privacy.constant_time ||
+                          (config.encryption.uses_server() && config.token_bound() == 0);
+  const auto rows = Parts{config}.stored_rows();
+  return std::max<std::size_t>(config.training.max_patient_tokens,
+                               pads_units || !rows ? 0 : rows->unit_tokens);
 }
 
 }  // namespace
@@ -47,14 +53,6 @@ std::uint64_t close_bound(std::uint64_t count) {
       if (step * power / 100 >= count) return step * power / 100;
     }
   }
-}
-
-std::size_t feature_unit_tokens(const FederationConfig& config) {
-  const bool pads_units = config.privacy.constant_time ||
-                          (config.encryption.uses_server() && config.token_bound() == 0);
-  // The time of an output adapter's step grows with the square of a unit's tokens.
-  return std::max<std::size_t>(config.training.max_patient_tokens,
-                               pads_units || config.trains_output() ? 0 : most_feature_unit_tokens);
 }
 
 std::uint64_t feature_token_bound(const FederationConfig& config) {
@@ -84,13 +82,9 @@ std::size_t whitening_tokens(const model::ModelConfig& shape) {
   return std::clamp<std::size_t>(16 * shape->hidden, 512, 4096);
 }
 
-std::size_t public_feature_passes(const FederationConfig& config) {
-  if (config.trains_output()) return 0;
-  return synthetic_assertions_of(config).empty() ? 1 : 2;
-}
-
 std::uint64_t sent_feature_tokens(const FederationConfig& config, const model::ModelConfig& shape) {
-  return public_feature_passes(config) * whitening_tokens(shape) +
+  const auto rows = Parts{config}.stored_rows();
+  return (rows ? rows->public_passes : 0) * whitening_tokens(shape) +
          feature_passes(config) * feature_pass_tokens(config);
 }
 
@@ -104,8 +98,9 @@ double needed_feature_share(const FederationConfig& config) {
   const double rate = config.privacy.sampling_rate,
                steps = static_cast<double>(config.head_steps());
   const bool is_watched = config.encryption.uses_server() || config.privacy.constant_time;
-  return is_watched || config.trains_output() || rate * steps >= 1 ? 1
-                                                                   : 1 - std::pow(1 - rate, steps);
+  const auto rows = Parts{config}.stored_rows();
+  const bool needs_all = is_watched || (rows && !rows->may_be_lazy) || rate * steps >= 1;
+  return needs_all ? 1 : 1 - std::pow(1 - rate, steps);
 }
 
 std::uint64_t assumed_feature_tokens(const FederationConfig& config) {
@@ -143,8 +138,8 @@ Status check_token_bound(const FederationConfig& config, std::uint64_t tokens) {
         Errc::invalid_config,
         fmt::format("padding to {} tokens would send the blind server more than {} micro-batches; "
                     "set {} to a smaller number, such as {}",
-                    feature_token_bound(config), most_feature_passes,
-                    token_bound_key(config.has_head()), round_token_bound(tokens))};
+                    feature_token_bound(config), most_feature_passes, config.token_bound_key(),
+                    round_token_bound(tokens))};
   }
   if (tokens <= feature_token_bound(config)) return {};
   return Error{
@@ -152,17 +147,16 @@ Status check_token_bound(const FederationConfig& config, std::uint64_t tokens) {
       fmt::format("the traffic to a blind server is derived from a public bound on a hospital's "
                   "training tokens, which {}; set {} to an upper bound such as {}",
                   feature_token_bound(config) == 0 ? "the settings lack" : "these notes exceed",
-                  token_bound_key(config.has_head()), round_token_bound(tokens))};
+                  config.token_bound_key(), round_token_bound(tokens))};
 }
 
 std::optional<Notice> padding_warning(const FederationConfig& config,
                                       std::span<const DataUnit> units) {
-  const bool sends_notes_ahead = config.head.rounds > 0 || sends_inputs(config) ||
-                                 config.training.hidden_states == StateKeeping::keep;
-  if (!sends_notes_ahead || !config.encryption.uses_server() || config.token_bound() > 0) return {};
+  if (!config.encryption.uses_server() || config.token_bound() > 0 ||
+      !Parts{config}.passes_notes_ahead())
+    return {};
   FederationConfig bounded = config;
-  bounded.head.tokens = bounded.training.max_hospital_tokens =
-      round_token_bound(stored_tokens(units));
+  bounded.set_token_bound(round_token_bound(stored_tokens(units)));
   const double gain =
       static_cast<double>(feature_passes(config)) / static_cast<double>(feature_passes(bounded));
   if (gain < 1.5) return {};
@@ -171,7 +165,7 @@ std::optional<Notice> padding_warning(const FederationConfig& config,
       fmt::format("every patient is padded to training.max_patient_tokens for the blind server; a "
                   "public bound on each hospital's tokens, such as {} = {}, would cut the traffic "
                   "before the first step {:.1f}-fold",
-                  token_bound_key(config.has_head()), bounded.token_bound(), gain));
+                  config.token_bound_key(), bounded.token_bound(), gain));
 }
 
 }  // namespace hippocrypt::federation

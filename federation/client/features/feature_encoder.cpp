@@ -79,14 +79,11 @@ Hash256 lora_update_hash(const model::LoraAdapter& adapter) {
   return hash.finish();
 }
 
-Hash256 feature_origin(const FeatureSource& source) {
+Hash256 feature_origin(const FeatureSource& source, std::optional<std::uint64_t> row_kind) {
   Sha256 hash;
   hash.add_field("hippocrypt features 1").add_field(source.shape.fingerprint());
   hash.add_u64(source.config.head.layer).add_field(lora_update_hash(source.adapter));
-  if (source.config.has_head()) {
-    const task::HeadLayout layout = task::head_layout(source.config.task);
-    hash.add_u64(layout.scores_mentions() ? 2 : std::uint64_t{layout.has_tags()});
-  }
+  if (row_kind) hash.add_u64(*row_kind);
   if (source.adapter.names().size() > 0) hash.add_field("names");
   for (const TokenSequence& sequence : source.public_text)
     hash.add_field(raw_bytes(sequence.tokens));

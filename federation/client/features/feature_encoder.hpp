@@ -17,8 +17,9 @@ Result<Matrix> encode_windows(const FeatureSource& source, const FeatureWindows&
 /// Identifies what an adapter changes in the encoder. All untrained adapters have the same hash.
 Hash256 lora_update_hash(const model::LoraAdapter& adapter);
 
-/// Identifies everything besides the notes that decides the features.
-Hash256 feature_origin(const FeatureSource& source);
+/// Identifies everything besides the notes that decides the features. A store whose rows come in
+/// several kinds numbers them.
+Hash256 feature_origin(const FeatureSource& source, std::optional<std::uint64_t> row_kind = {});
 
 /// Fits the whitening, once for all hospitals of a process that compute locally. Errors:
 /// not_finite, those of the backend.

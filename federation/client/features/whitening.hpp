@@ -2,7 +2,7 @@
 // The public preconditioner of a head. It is computed from text that no patient has influenced.
 
 #include "base/matrix.hpp"
-#include "federation/optimizer/phases.hpp"
+#include "federation/common/parts/head_part.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {

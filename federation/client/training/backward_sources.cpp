@@ -46,7 +46,7 @@ Result<Backward> encoder_backward(const LocalModel& local, const MicroBatch& bat
   HeadBackward head;
   const auto through_head = [&](const Matrix& states) -> Result<Matrix> {
     head = head_backward(*local.loaded_head(), local.adapter.head(), batch, states,
-                         phase.part == model::FlatPart::lora_and_head, local.threads);
+                         phase.trains_head, local.threads);
     return std::move(head.state_gradient);
   };
   model::Batch aligned = batch.packed;

@@ -102,9 +102,8 @@ class EngineEncoderSource final : public GradientSource {
       const MicroBatch next = encoder_request(std::span{batch.units}.subspan(losses.size()));
       HIPPOCRYPT_TRY(const Matrix states,
                      engine.states(values, input, next.packed, model::Padding::none));
-      const bool trains_head = phase().part == model::FlatPart::lora_and_head;
       const HeadBackward head = head_backward(*local().loaded_head(), adapter.head(), next, states,
-                                              trains_head, local().threads);
+                                              phase().trains_head, local().threads);
       std::size_t added = 0;
       const auto add_next = [&](std::span<const float> of_lora) {
         add_engine_gradient(adapter, phase().factors, of_lora, head.gradients.row(added++), sum,

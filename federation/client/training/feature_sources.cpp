@@ -1,9 +1,7 @@
-// The gradient sources that train an encoder's head alone, on whitened features.
+// The hospital's half of an encoder's head and its name features, which train on whitened features.
 
 #include <numeric>
 
-#include "base/flush_denormals.hpp"
-#include "base/parallel.hpp"
 #include "clinical/heads/head_loss.hpp"
 #include "clinical/heads/names/name_matches.hpp"
 #include "federation/client/features/feature_bounds.hpp"
@@ -21,14 +19,26 @@ task::NameMatches fullest_matches(const task::TaskConfig& task) {
   return all;
 }
 
+WhitenedHead whitened_head(const LocalModel& local) {
+  return {local.loaded_head(), local.adapter.head(), local.whitening().inverse,
+          local.params.clip / head_clip};
+}
+
+/// Returns the slice whose table of words a step fills, if it fills one.
+std::optional<std::uint32_t> word_slice_of(const Phase& phase) {
+  if (!phase.fills_table) return {};
+  return static_cast<std::uint32_t>(phase.turn);
+}
+
 class StoredFeatureSource final : public GradientSource {
  public:
-  using GradientSource::GradientSource;
+  StoredFeatureSource(LocalModel& local, Phase phase, FeatureStore& features)
+      : GradientSource{local, phase}, features_{features} {}
   bool reads_features() const override { return true; }
 
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
-    HIPPOCRYPT_TRY_VOID(local().features->fetch(batch.indices));
-    const auto read = [&](std::size_t i) { return local().features->rows_of(batch.indices[i]); };
+    HIPPOCRYPT_TRY_VOID(features_.fetch(batch.indices));
+    const auto read = [&](std::size_t i) { return features_.rows_of(batch.indices[i]); };
     HIPPOCRYPT_TRY_VOID(add_synthetic(sum));
     return add_rows(batch.indices.size(), read, sum);
   }
@@ -45,7 +55,7 @@ class StoredFeatureSource final : public GradientSource {
       std::fill_n(&dummy.targets[row * dummy.targets.size() / rows], asked.kinds.size(),
                   task::unlisted_tag);
     const task::NameMatches matches = fullest_matches(asked);
-    if (phase().word_slice) std::ranges::fill(dummy.targets, 1);
+    if (phase().fills_table) std::ranges::fill(dummy.targets, 1);
     dummy.matches.assign(std::min(rows, most_timed_cases), &matches);
     const auto read = [&](std::size_t) -> Result<task::HeadRows> { return dummy; };
     const auto began = std::chrono::steady_clock::now();
@@ -57,7 +67,7 @@ class StoredFeatureSource final : public GradientSource {
  private:
   /// Adds the gradient of the synthetic notes, which depends only on the model and the settings.
   Status add_synthetic(ClippedSum& sum) const {
-    const std::span<const task::HeadRows> units = local().features->synthetic_rows();
+    const std::span<const task::HeadRows> units = features_.synthetic_rows();
     if (units.empty()) return {};
     ClippedSum own{sum.layers(), sum.rule()};
     const auto read = [&](std::size_t i) -> Result<task::HeadRows> { return units[i]; };
@@ -66,32 +76,24 @@ class StoredFeatureSource final : public GradientSource {
     return {};
   }
 
-  /// The threads' sums are integers, so their number changes no result.
   Result<UnitLosses> add_rows(std::size_t count,
                               const std::function<Result<task::HeadRows>(std::size_t)>& read,
                               ClippedSum& sum) const {
-    const WhitenedHead head = local().whitened_head();
-    const std::size_t threads = local().threads;
-    const FloatMode mode = flush_denormals();
-    std::vector<ClippedSum> sums;
-    sums.reserve(threads);
-    for (std::size_t i = 0; i < threads; ++i) sums.emplace_back(sum.layers(), sum.rule());
-    std::vector<Status> outcomes(threads);
+    const WhitenedHead head = whitened_head(local());
     UnitLosses losses(count);
-    run_pieces(count, threads, [&](std::size_t unit, std::size_t worker) {
-      const Result<task::HeadRows> rows = read(unit);
-      if (!rows) {
-        outcomes[worker] = rows.error();
-        return;
-      }
-      losses[unit] = head.add_unit(*rows, phase().word_slice, sums[worker]);
-    });
-    for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
-    for (ClippedSum& part : sums) sum.merge(std::move(part));
+    const auto add_unit = [&](std::size_t unit, std::size_t, ClippedSum& own) -> Status {
+      HIPPOCRYPT_TRY(const task::HeadRows rows, read(unit));
+      losses[unit] = head.add_unit(rows, word_slice_of(phase()), own);
+      return {};
+    };
+    HIPPOCRYPT_TRY_VOID(add_in_parallel(count, local().threads, sum, add_unit));
     return losses;
   }
+
+  FeatureStore& features_;
 };
 
+/// Runs the encoder forwards in every step.
 class FreshFeatureSource final : public MicroBatchSource {
  public:
   using MicroBatchSource::MicroBatchSource;
@@ -101,27 +103,68 @@ class FreshFeatureSource final : public MicroBatchSource {
     const model::LoraAdapter& adapter = local().adapter;
     HIPPOCRYPT_TRY(const Matrix states,
                    local().transformer.hidden(batch.packed, &adapter, adapter.blocks()));
-    const WhitenedHead head = local().whitened_head();
+    const WhitenedHead head = whitened_head(local());
     UnitLosses losses;
     for (std::size_t i = 0; i < batch.members.size(); ++i) {
       task::HeadRows rows =
           local().head->rows_of_states(batch.members[i], batch.columns_of(i, states.view()));
       rows.features = local().whitening().apply(rows.features);
       const auto guard = lock();
-      losses.push_back(head.add_unit(rows, phase().word_slice, i < batch.units ? sum : discarded));
+      losses.push_back(
+          head.add_unit(rows, word_slice_of(phase()), i < batch.units ? sum : discarded));
     }
     return losses;
   }
 };
 
+class LocalHead final : public LocalPart {
+ public:
+  using LocalPart::LocalPart;
+
+  Result<PublicSequences> prepare_notes(const TextCodec& codec, const model::ModelConfig& shape,
+                                        HospitalData& data) const override {
+    HIPPOCRYPT_TRY_VOID(bound_feature_units(config(), data.train));
+    HIPPOCRYPT_TRY(auto text, whitening_text(config(), codec, shape));
+    HIPPOCRYPT_TRY(auto synthetic, synthetic_units(config(), codec, shape));
+    return PublicSequences{std::move(text), std::move(synthetic)};
+  }
+  std::unique_ptr<const task::Head> task_head() const override {
+    return task::make_head(config().task);
+  }
+
+  Status open_store(const FeatureSource& from, const Watcher& watcher) override {
+    HIPPOCRYPT_TRY(features_, FeatureStore::open(from, watcher));
+    return {};
+  }
+  bool has_store() const override { return features_ != nullptr; }
+  bool has_store_for(const model::LoraAdapter& adapter) const override {
+    return features_ && features_->is_for(adapter);
+  }
+  const Whitening* whitening() const override {
+    return features_ ? &features_->whitening() : nullptr;
+  }
+  Result<LossSum> stored_loss(LocalModel& local,
+                              std::span<const TokenSequence> heldout) const override {
+    HIPPOCRYPT_TRY(const task::HeadRows rows, features_->heldout_rows());
+    return local.sum_document_losses(whitened_head(local).logits(rows), heldout);
+  }
+
+  std::unique_ptr<GradientSource> source(LocalModel& local, const Phase& phase) const override {
+    return std::make_unique<StoredFeatureSource>(local, phase, *features_);
+  }
+  std::unique_ptr<GradientSource> fresh_source(LocalModel& local,
+                                               const Phase& phase) const override {
+    return std::make_unique<FreshFeatureSource>(local, phase);
+  }
+
+ private:
+  std::unique_ptr<FeatureStore> features_;
+};
+
 }  // namespace
 
-std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local, Phase phase) {
-  return std::make_unique<StoredFeatureSource>(local, phase);
-}
-
-std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local, Phase phase) {
-  return std::make_unique<FreshFeatureSource>(local, phase);
+std::unique_ptr<LocalPart> local_head(const FederationConfig& config) {
+  return std::make_unique<LocalHead>(config);
 }
 
 }  // namespace hippocrypt::federation

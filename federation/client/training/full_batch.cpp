@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <ranges>
 
 namespace hippocrypt::federation {
 namespace {
@@ -42,10 +44,9 @@ ClippedSum unread_sum(const LocalModel& local, Phase phase) {
 }  // namespace
 
 Status try_engine(LocalModel& local) {
-  // Computing the hidden states of an output adapter is a trial of its own.
-  if (local.backend.engine() == nullptr ||
-      (local.config.trains_output() && !local.config.trains_lora()))
-    return {};
+  // Computing all stored rows before the first step is a trial of its own.
+  const std::optional<StoredRows>& rows = local.last_stage.rows;
+  if (local.backend.engine() == nullptr || (rows && !rows->may_be_lazy)) return {};
   ClippedSum sum = unread_sum(local, local.phases.whole());
   // While a patient's later sequences are computed, the sum of the earlier ones takes memory too.
   DataUnit unit = dummy_unit(local.longest_sequence() + shortest_unit, local);
@@ -60,23 +61,17 @@ Seconds time_stored_batch(LocalModel& local, std::size_t tokens) {
       static_cast<double>(tokens * local.threads) / static_cast<double>(local.room.max_unit_tokens);
   const double units = std::max(far_more_than(local.params.expected_lot), least);
   const SampledBatch sample{std::vector<std::size_t>(16 * local.threads)};
-  const auto time = [&](const Phase& phase) {
+  // Each part counts with its costliest phase. No word may be selected yet, for example, but a
+  // slice has twice as many as can be, so it stands in for them too.
+  std::map<const TrainablePart*, Seconds> costliest;
+  for (const Phase& phase : local.phases.all()) {
+    if (phase.passes_model()) continue;
     ClippedSum sum = unread_sum(local, phase);
-    const auto source =
-        local.answers ? output_adapter_source(local, phase) : stored_feature_source(local, phase);
-    return source->time(sample, sum, {}).value();
-  };
-  const double samples = std::ceil(units / static_cast<double>(sample.indices.size()));
-  if (local.answers) {
-    return samples *
-           std::max(time({.part = model::FlatPart::head, .output = OutputPhase::second_moments}),
-                    time({.part = model::FlatPart::head, .output = OutputPhase::rows}));
+    const Seconds took = local.first_part->source(local, phase)->time(sample, sum, {}).value();
+    costliest[phase.part] = std::max(costliest[phase.part], took);
   }
-  const task::NameLayout& names = local.phases.names;
-  Seconds took = time({.part = model::FlatPart::head, .name_gradients = names.gradients()});
-  // No word may be selected yet. A slice has twice as many as can be, so it stands in for them too.
-  if (names.slots > 0) took += time({.part = model::FlatPart::head, .word_slice = 0});
-  return samples * took;
+  const double samples = std::ceil(units / static_cast<double>(sample.indices.size()));
+  return samples * std::ranges::fold_left(std::views::values(costliest), Seconds{}, std::plus{});
 }
 
 Result<Seconds> time_full_batch(LocalModel& local, const Watcher& watcher) {

@@ -64,11 +64,11 @@ class MicroBatchSource : public GradientSource {
   std::mutex mutex_;
 };
 
-/// These train a head alone, from stored features or by running the encoder forwards.
-std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local, Phase phase);
-std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local, Phase phase);
-/// This serves the three phases of an output adapter, from stored hidden states.
-std::unique_ptr<GradientSource> output_adapter_source(LocalModel& local, Phase phase);
+/// Calls work(index, worker, own sum) for `count` pieces, and adds the workers' sums to `sum`.
+/// Those are integers, so the number of threads changes no result.
+Status add_in_parallel(std::size_t count, std::size_t threads, ClippedSum& sum,
+                       const std::function<Status(std::size_t, std::size_t, ClippedSum&)>& work);
+
 /// These take the loss of a decoder's tokens or of an encoder's head back to LoRA.
 std::unique_ptr<MicroBatchSource> decoder_source(LocalModel& local, Phase phase);
 std::unique_ptr<MicroBatchSource> encoder_source(LocalModel& local, Phase phase);

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
-#include <numeric>
 
 #include "base/flush_denormals.hpp"
 #include "federation/client/features/feature_encoder.hpp"
-#include "federation/client/training/output_gradients.hpp"
 #include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
@@ -22,43 +20,6 @@ std::size_t least_loss_divisor(const FederationConfig& config) {
 std::size_t loss_divisor(const FederationConfig& config,
                          const std::vector<TokenSequence>& sequences) {
   return std::max(predicted_tokens(sequences), least_loss_divisor(config));
-}
-
-void count_loss(LocalModel& local, double loss, std::size_t tokens, LossSum& sum) {
-  const bool counts = std::isfinite(loss);
-  sum.loss += counts ? loss : 0;
-  sum.tokens += counts ? tokens : 0;
-  local.rejected_heldout += counts ? 0 : 1;
-}
-
-LossSum sum_document_losses(LocalModel& local, Matrix logits,
-                            std::span<const TokenSequence> sequences) {
-  const task::Head& head = *local.head;
-  LossSum sum;
-  for (std::size_t row = 0; !sequences.empty();) {
-    const auto next = std::ranges::find_if(
-        sequences, [&](const auto& each) { return each.document != sequences.front().document; });
-    const std::vector<std::uint8_t> targets = head.targets({sequences.begin(), next});
-    const std::size_t rows = targets.size() / head.layout().targets();
-    const double loss = head.loss(targets, logits.view().row_block(row, rows));
-    count_loss(local, loss, rows, sum);
-    row += rows;
-    sequences = {next, sequences.end()};
-  }
-  return sum;
-}
-
-Result<LossSum> sum_answer_losses(LocalModel& local, std::span<const TokenSequence> heldout) {
-  HIPPOCRYPT_TRY(const AnswerRows rows, local.answers->heldout_rows());
-  HIPPOCRYPT_TRY(const auto output, LoadedOutput::of(local.adapter, local.answers->base_model()));
-  LossSum sum{.of_tokens = output.losses(rows)};
-  auto first = sum.of_tokens.begin();
-  for (const TokenSequence& sequence : heldout) {
-    const auto end = first + static_cast<std::ptrdiff_t>(sequence.predicted());
-    count_loss(local, std::accumulate(first, end, 0.0), sequence.predicted(), sum);
-    first = end;
-  }
-  return sum;
 }
 
 /// Returns the result of `work`, whose products belong together.
@@ -83,12 +44,8 @@ MicroBatch one_by_one(const HiddenStates::Sequences& sequences, float weight) {
 }  // namespace
 
 const Whitening& LocalModel::whitening() const {
-  HIPPOCRYPT_CHECK(features != nullptr, "the site was not prepared");
-  return features->whitening();
-}
-
-WhitenedHead LocalModel::whitened_head() const {
-  return {loaded_head(), adapter.head(), whitening().inverse, params.clip / head_clip};
+  HIPPOCRYPT_CHECK(first_part->whitening() != nullptr, "the site was not prepared");
+  return *first_part->whitening();
 }
 
 std::size_t LocalModel::longest_sequence() const {
@@ -98,15 +55,14 @@ std::size_t LocalModel::longest_sequence() const {
 
 TokenSequence LocalModel::step_dummy(std::size_t tokens) const {
   const std::size_t longest = longest_sequence();
-  if (!adapter.config().is_activated())
-    return dummy_sequence(std::min(longest, tokens), head.get());
+  if (!last_stage.skips_inputs) return dummy_sequence(std::min(longest, tokens), head.get());
   TokenSequence dummy = dummy_sequence(longest, nullptr);
   take_as_input(dummy, longest - std::min({tokens, room.max_unit_tokens, longest / 4 + 1}));
   return dummy;
 }
 
 Status LocalModel::update_prefix() {
-  if (frozen_prefix.tokens.empty() || (prefix && adapter.config().is_activated())) return {};
+  if (frozen_prefix.tokens.empty() || (prefix && last_stage.skips_inputs)) return {};
   std::vector<float> values = phases.whole().values(adapter);
   // What a blind server sees must not depend on the values.
   if (prefix && !asks_server && values == prefix_values) return {};
@@ -186,6 +142,28 @@ Result<Matrix> LocalModel::states_of(const HiddenStates::Sequences& sequences) {
   });
 }
 
+void LocalModel::count_loss(double loss, std::size_t tokens, LossSum& sum) {
+  const bool counts = std::isfinite(loss);
+  sum.loss += counts ? loss : 0;
+  sum.tokens += counts ? tokens : 0;
+  rejected_heldout += counts ? 0 : 1;
+}
+
+LossSum LocalModel::sum_document_losses(Matrix logits, std::span<const TokenSequence> sequences) {
+  LossSum sum;
+  for (std::size_t row = 0; !sequences.empty();) {
+    const auto next = std::ranges::find_if(
+        sequences, [&](const auto& each) { return each.document != sequences.front().document; });
+    const std::vector<std::uint8_t> targets = head->targets({sequences.begin(), next});
+    const std::size_t rows = targets.size() / head->layout().targets();
+    const double loss = head->loss(targets, logits.view().row_block(row, rows));
+    count_loss(loss, rows, sum);
+    row += rows;
+    sequences = {next, sequences.end()};
+  }
+  return sum;
+}
+
 Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
                                        const std::vector<TokenSequence>& sequences) {
   FeatureWindows all;
@@ -202,7 +180,7 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
     };
     HIPPOCRYPT_TRY(const Matrix states, compute_whole<Matrix>(backend, encode));
     const task::HeadRows rows = head->rows_of_states(sequences, states);
-    return sum_document_losses(*this, loaded_head()->logits(adapter.head(), rows), sequences);
+    return sum_document_losses(loaded_head()->logits(adapter.head(), rows), sequences);
   }
   HIPPOCRYPT_TRY_VOID(update_prefix());
   batch.packed.prefix = prefix;
@@ -210,7 +188,7 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
   HIPPOCRYPT_TRY(const auto report, compute_whole<model::LossReport>(backend, decode));
   LossSum sum;
   for (std::size_t s = 0; s < sequences.size(); ++s)
-    count_loss(*this, batch.weighted_loss(s, report), sequences[s].predicted(), sum);
+    count_loss(batch.weighted_loss(s, report), sequences[s].predicted(), sum);
   for (std::size_t token = 0; !sequences.empty() && token < batch.tokens(); ++token) {
     if (batch.packed.loss_weight[token] != 0) sum.of_tokens.push_back(report.nll[token]);
   }
@@ -222,12 +200,8 @@ Result<std::optional<LossSum>> LocalModel::stored_heldout_loss(
   load(values);
   if (!features_apply()) return std::optional<LossSum>{};
   const FloatMode mode = flush_denormals();
-  if (answers) {
-    HIPPOCRYPT_TRY(const LossSum sum, sum_answer_losses(*this, heldout));
-    return std::optional{sum};
-  }
-  HIPPOCRYPT_TRY(const task::HeadRows rows, features->heldout_rows());
-  return std::optional{sum_document_losses(*this, whitened_head().logits(rows), heldout)};
+  HIPPOCRYPT_TRY(LossSum sum, first_part->stored_loss(*this, heldout));
+  return std::optional{std::move(sum)};
 }
 
 }  // namespace hippocrypt::federation

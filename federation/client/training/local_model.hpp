@@ -7,10 +7,9 @@
 #include <memory>
 
 #include "federation/client/backend/hidden_states.hpp"
-#include "federation/client/features/answer_features.hpp"
-#include "federation/client/features/feature_store.hpp"
 #include "federation/client/inputs/input_cache.hpp"
 #include "federation/client/training/head_gradients.hpp"
+#include "federation/client/training/local_part.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/client/training/micro_batch_size.hpp"
 #include "federation/optimizer/phases.hpp"
@@ -44,7 +43,10 @@ struct LocalModel {
   /// follow its batch.
   bool is_padded = false;
   std::filesystem::path spill_folder = {};
-  TrainingPhases phases = TrainingPhases::of(config);
+  TrainingPhases phases{config};
+  Stage last_stage = phases.parts().last_stage();
+  /// It leads the run's first stage, and holds its store.
+  std::unique_ptr<LocalPart> first_part = first_local_part(config);
   StepRoom room = step_room(config.training, config.encryption);
   std::size_t tokens_in_memory = most_tokens_in_memory(config, shape);
   bool asks_server = steps_ask_server(config, shape);
@@ -56,14 +58,11 @@ struct LocalModel {
   /// Unless it is empty, it replaces the embeddings of a batch that begins with these sequences: by
   /// DP-Forward's noisy ones, or by stored hidden states. It is not thread-safe.
   std::function<Status(model::Batch&, const HiddenStates::Sequences&)> inputs = {};
-  std::unique_ptr<FeatureStore> features = {};   ///< Steps that train the head alone need them.
-  std::unique_ptr<AnswerFeatures> answers = {};  ///< Those of an output adapter need these.
   /// With it, the steps of an activated adapter compute only answers. Without it, as in an external
   /// engine, they compute whole sequences.
   std::unique_ptr<InputCache> input_cache = {};
   /// A decoder has none.
-  std::unique_ptr<const task::Head> head =
-      config.has_head() ? task::make_head(config.task) : nullptr;
+  std::unique_ptr<const task::Head> head = first_part->task_head();
   Status engine_status = {};           ///< It has the error of an engine's last batch.
   std::uint64_t rejected_heldout = 0;  ///< It counts the losses that were not finite.
   /// Holds the task's examples, with the layers below the kept hidden states if there are any.
@@ -72,22 +71,17 @@ struct LocalModel {
   std::shared_ptr<const model::PromptPrefix> prefix = {};
   std::vector<float> prefix_values = {};
 
-  void load(std::span<const float> values) { model::scatter(values, phases.trainable, adapter); }
+  void load(std::span<const float> values) { model::scatter(values, phases.trainable(), adapter); }
   /// Returns the length of the adapter's flat form.
   std::size_t flat_size() const {
     return phases.whole().size(adapter) + adapter.names().size() + adapter.output().size();
   }
-  bool has_features() const { return features || answers; }
-  bool has_features_for(const model::LoraAdapter& other) const {
-    return features ? features->is_for(other) : answers && answers->is_for(other);
-  }
   /// Returns whether the stored features stand in for the model under the current adapter. It
   /// depends on public values only. A run without LoRA steps ignores changes to the LoRA values.
   bool features_apply() const {
-    return has_features() && (!config.trains_lora() || has_features_for(adapter));
+    return last_stage.passes_model() ? first_part->has_store_for(adapter) : first_part->has_store();
   }
   const Whitening& whitening() const;
-  WhitenedHead whitened_head() const;
   /// Returns the head with the adapter's values, until those change.
   std::unique_ptr<const task::Head> loaded_head() const {
     return task::make_head(config.task, adapter.names().values());
@@ -114,6 +108,10 @@ struct LocalModel {
 
   /// Takes one padded micro-batch through the layers below the adapter. Errors: the backend's.
   Result<Matrix> states_of(const HiddenStates::Sequences& sequences);
+  /// Adds a held-out loss to `sum`, unless it is not finite.
+  void count_loss(double loss, std::size_t tokens, LossSum& sum);
+  /// Sums the head's losses of the documents that have these logits.
+  LossSum sum_document_losses(Matrix logits, std::span<const TokenSequence> sequences);
   /// Sums the losses of `sequences` with adapter `values`, except those that are not finite.
   Result<LossSum> sum_losses(const std::vector<float>& values,
                              const std::vector<TokenSequence>& sequences);

@@ -5,19 +5,13 @@
 #include <algorithm>
 
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/value_check.hpp"
-#include "federation/client/data/window_draw.hpp"
 #include "federation/client/evaluation/counting_plan.hpp"
-#include "federation/client/features/answer_features.hpp"
-#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
-#include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/capped_noise.hpp"
+#include "federation/client/training/local_part.hpp"
 #include "federation/client/training/lot_packing.hpp"
-#include "federation/common/activated_run.hpp"
-#include "federation/common/output_rounds.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "federation/common/training_size.hpp"
 #include "privacy/accounting/overflow.hpp"
@@ -61,7 +55,7 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
   }
   privacy::DpSgdParams params = configured_params(config, index, is_capped);
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
-  if (!config.trains_lora()) {
+  if (!Parts{config}.model_stage()) {
     // Stored features need no room in a micro-batch, so no batch overflows.
     HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, 0, steps));
     return params;
@@ -75,18 +69,13 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
   return params;
 }
 
-std::size_t sequence_count(const std::vector<DataUnit>& units) {
-  std::size_t count = 0;
-  for (const DataUnit& unit : units) count += unit.sequences.size();
-  return count;
-}
-
 std::vector<Notice> annotation_notices(const FederationConfig& config, const HospitalNotes& own) {
   if (!type_of(config.task).has_answers) return {};
   task::TaskSurvey survey;
   survey.add(own.file, /*counts_quotes=*/false);
-  std::vector<Notice> notices = survey.annotation_warnings(
-      0, config.task, config.hospitals[own.index].note_fields.annotated, config.has_head());
+  std::vector<Notice> notices =
+      survey.annotation_warnings(0, config.task, config.hospitals[own.index].note_fields.annotated,
+                                 !Parts{config}.readout().generates);
   std::ranges::move(unlisted_value_warnings(config.task, own.file.notes),
                     std::back_inserter(notices));
   return notices;
@@ -98,7 +87,7 @@ void add_epoch_warning(const FederationConfig& config, HospitalData& data) {
   const auto size = TrainingSize::of(config);
   const bool is_derived =
       std::ranges::count(config.derived, "run.rounds", &DerivedSetting::key) > 0;
-  if (!size || !is_derived || is_private(config.privacy) || config.uses_features() ||
+  if (!size || !is_derived || is_private(config.privacy) || Parts{config}.stored_rows() ||
       config.training.epochs > 0)
     return;
   std::size_t tokens = 1;
@@ -155,9 +144,9 @@ privacy::DpSgdParams configured_params(const FederationConfig& config, std::size
   params.sharing = config.noise_sharing();
   params.share_log2_sigma = share_log2_sigma(config);
   params.collusion_budget = config.collusion_budget_of(config.hospitals[index]);
-  const OutputRounds output = OutputRounds::of(config);
-  params.token_count_steps = std::uint64_t{output.counts} * config.run.steps_per_round;
-  params.second_moment_steps = std::uint64_t{output.moments()} * config.run.steps_per_round;
+  const Stage first = Parts{config}.stages().front();
+  params.token_count_steps = first.token_count_steps;
+  params.second_moment_steps = first.second_moment_steps;
   if (!is_capped) return params;
   params.relation = privacy::NeighbouringRelation::replace_one;
   params.noise_multiplier = capped_noise_multiplier(config);
@@ -192,7 +181,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   codec.is_encoder = model_config->is_encoder();
   codec.invocation_tokens = config.adapter.invocation_tokens.size();
   codec.labels_sentences = config.adapter.sentence_selector;
-  if (config.adapter.is_activated())
+  if (Parts{config}.last_stage().skips_inputs)
     HIPPOCRYPT_TRY_VOID(task::check_invocation(codec, config.adapter.invocation()));
   const privacy::PatientSplit split = patient_split_of(notes.file.report);
   Participants& chosen = notes.participants;
@@ -201,32 +190,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                                 std::move(notes.file), config.hospitals[index].notes_name(), codec,
                                 config.training, config.privacy.unit, model_config->max_context,
                                 eval_capacity(config.encryption), may_lack_patients(config)));
-  std::vector<TokenSequence> public_text, synthetic;
-  if (config.has_head()) {
-    HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
-    HIPPOCRYPT_TRY(public_text, whitening_text(config, codec, model_config));
-    HIPPOCRYPT_TRY(synthetic, synthetic_units(config, codec, model_config));
-  } else if (config.trains_output()) {
-    const std::size_t before = sequence_count(data.train);
-    HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
-    if (!type_of(config.task).has_windows)
-      data.report.dropped_notes += before - sequence_count(data.train);
-    for (DataUnit& unit : data.train) std::ranges::for_each(unit.sequences, mark_answer_rows);
-    std::ranges::for_each(data.heldout, mark_answer_rows);
-    if (!data.prefix.empty()) public_text.push_back({data.prefix, {}});
-  } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep ||
-             sends_inputs(config)) {
-    // These prepare every sequence in advance, within a public bound for each patient.
-    for (DataUnit& unit : data.train) {
-      const std::size_t before = unit.sequences.size();
-      unit = draw_windows(unit, config.run.seed, 0);
-      if (!type_of(config.task).has_windows)
-        data.report.dropped_notes += before - unit.sequences.size();
-    }
-  }
-  if (sends_inputs(config) ||
-      (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0))
-    HIPPOCRYPT_TRY_VOID(check_token_bound(config, stored_tokens(data.train)));
+  HIPPOCRYPT_TRY(PublicSequences given,
+                 first_local_part(config)->prepare_notes(codec, model_config, data));
   data.report.patients_beyond = chosen.beyond_cap;
   data.report.outside_share = chosen.outside_share;
   // An empty cohort has one unit without any text.
@@ -243,10 +208,10 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   HIPPOCRYPT_TRY(auto params, dp_params(config, index, data.train, notes.is_capped()));
   params.split = split;
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
-  return LocalPlan{std::move(data),         params,
-                   std::move(adapter),      std::move(chosen.identity),
-                   std::move(notes.scored), std::move(public_text),
-                   std::move(synthetic)};
+  return LocalPlan{std::move(data),           params,
+                   std::move(adapter),        std::move(chosen.identity),
+                   std::move(notes.scored),   std::move(given.text),
+                   std::move(given.synthetic)};
 }
 
 }  // namespace hippocrypt::federation

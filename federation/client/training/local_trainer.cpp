@@ -77,8 +77,8 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
     round.privatize(std::move(sum), gradient, local_.threads);
   }
   local_.phases.clear_fixed_rows(index, local_.adapter.head(), gradient);
-  if (local_.phases.at(index).is_head_alone()) {
-    // The head's step is measured in clipping norms, also where the norm changes.
+  if (!local_.phases.at(index).passes_model()) {
+    // A step on stored rows is measured in clipping norms, also where the norm changes.
     for (float& value : gradient) value *= static_cast<float>(engine_.params().clip / report.clip);
   }
   if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, gradient, round.clip()));
@@ -233,7 +233,7 @@ Status LocalTrainer::restore(OptimizerState state, std::uint64_t steps_done,
 
 model::LoraAdapter LocalTrainer::adapter_of(const std::vector<float>& values) const {
   model::LoraAdapter adapter = local_.adapter;
-  model::scatter<float>(values, local_.phases.trainable, adapter);
+  model::scatter<float>(values, local_.phases.trainable(), adapter);
   return adapter;
 }
 

@@ -77,7 +77,7 @@ Result<Seconds> MicroBatchSource::time(const SampledBatch& dummies, ClippedSum& 
   HIPPOCRYPT_TRY_VOID(for_each_micro_batch(local(), 1, [&](std::size_t) { return work({}); }));
   const auto began = std::chrono::steady_clock::now();
   // A real step has new values, so a plain adapter computes the prefix too.
-  if (!local().adapter.config().is_activated()) local().prefix.reset();
+  if (!local().last_stage.skips_inputs) local().prefix.reset();
   HIPPOCRYPT_TRY_VOID(local().update_prefix());
   HIPPOCRYPT_TRY_VOID(
       for_each_micro_batch(local(), groups.size(), [&](std::size_t i) { return work(groups[i]); }));

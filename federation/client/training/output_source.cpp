@@ -1,14 +1,13 @@
-// The gradient source of an output adapter. In each of its three phases, a unit adds a vector of at
+// The hospital's half of an output adapter. In each of its three phases, a unit adds a vector of at
 // most one clipping norm: its distinct tokens, its second moments, or its gradient.
 
 #include <cmath>
 #include <numeric>
 
-#include "base/flush_denormals.hpp"
-#include "base/parallel.hpp"
 #include "federation/client/training/gradient_source.hpp"
 #include "federation/client/training/output_gradients.hpp"
-#include "federation/optimizer/second_moments.hpp"
+#include "federation/common/output_rounds.hpp"
+#include "federation/common/parts/second_moments.hpp"
 #include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::federation {
@@ -29,11 +28,17 @@ std::size_t row_count(std::span<const TokenSequence> sequences) {
   return rows;
 }
 
-/// Adds the contributions of one thread's units to a sum of its own.
+std::size_t sequence_count(const std::vector<DataUnit>& units) {
+  std::size_t count = 0;
+  for (const DataUnit& unit : units) count += unit.sequences.size();
+  return count;
+}
+
+/// Adds the contributions of one thread's units to its sum.
 class UnitAdder {
  public:
-  UnitAdder(const LocalModel& local, const LoadedOutput& output, const ClippedSum& like)
-      : local_{local}, output_{output}, sum_{like.layers(), like.rule()} {}
+  UnitAdder(const LocalModel& local, const LoadedOutput& output, ClippedSum& sum)
+      : local_{local}, output_{output}, sum_{sum} {}
 
   /// Writes each unit's mean loss, which is NaN unless the phase trains the rows.
   void add(OutputPhase phase, const UnitGroup& group, std::span<double> losses) {
@@ -61,8 +66,6 @@ class UnitAdder {
       first += count;
     }
   }
-
-  ClippedSum take_sum() { return std::move(sum_); }
 
  private:
   double clip() const { return sum_.rule().clip; }
@@ -101,22 +104,21 @@ class UnitAdder {
 
   const LocalModel& local_;
   const LoadedOutput& output_;
-  ClippedSum sum_;
+  ClippedSum& sum_;
   SparseGradient gradient_;
   Matrix square_;
 };
 
 class OutputAdapterSource final : public GradientSource {
  public:
-  using GradientSource::GradientSource;
+  OutputAdapterSource(LocalModel& local, Phase phase, const AnswerFeatures& features)
+      : GradientSource{local, phase}, features_{features} {}
   bool reads_features() const override { return true; }
 
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
-    HIPPOCRYPT_CHECK(local().answers != nullptr, "the site was not prepared");
-    const AnswerFeatures& features = *local().answers;
     std::vector<std::size_t> firsts{0};
     for (std::size_t i = 0, rows = 0; i < batch.indices.size(); ++i) {
-      rows += row_count(features.windows_of(batch.indices[i]));
+      rows += row_count(features_.windows_of(batch.indices[i]));
       if (rows < rows_of_product && i + 1 < batch.indices.size()) continue;
       firsts.push_back(i + 1);
       rows = 0;
@@ -124,8 +126,8 @@ class OutputAdapterSource final : public GradientSource {
     const auto read = [&](std::size_t first, std::size_t count) -> Result<UnitGroup> {
       const auto units = std::span{batch.indices}.subspan(first, count);
       UnitGroup group;
-      for (const std::size_t unit : units) group.units.push_back(features.windows_of(unit));
-      HIPPOCRYPT_TRY(group.rows, features.rows_of(units));
+      for (const std::size_t unit : units) group.units.push_back(features_.windows_of(unit));
+      HIPPOCRYPT_TRY(group.rows, features_.rows_of(units));
       return group;
     };
     return add_groups(firsts, read, sum);
@@ -135,8 +137,7 @@ class OutputAdapterSource final : public GradientSource {
   Result<Seconds> time(const SampledBatch& dummies, ClippedSum& sum, const Watcher&) override {
     constexpr double with_reading = 2;  // The dummies are neither decrypted nor widened.
     const model::OutputLayout layout = local().adapter.config().output();
-    const std::span<float> slots = layout.slots_in(local().adapter.output().values());
-    std::iota(slots.begin(), slots.end(), 1.0F);  // Every step loads its own values over these.
+    phase().part->fill_for_timing(local().adapter);  // Every step loads its own values over these.
     TokenSequence longest = dummy_sequence(local().room.max_unit_tokens + 1, nullptr);
     mark_answer_rows(longest);
     const UnitGroup group{
@@ -154,39 +155,82 @@ class OutputAdapterSource final : public GradientSource {
  private:
   using GroupReader = std::function<Result<UnitGroup>(std::size_t first, std::size_t count)>;
 
-  /// `firsts` has the first unit of each group, and then their end. The threads' sums are integers,
-  /// so their number changes no result.
+  /// `firsts` has the first unit of each group, and then their end.
   Result<UnitLosses> add_groups(const std::vector<std::size_t>& firsts, const GroupReader& read,
                                 ClippedSum& sum) const {
-    HIPPOCRYPT_TRY(const auto output,
-                   LoadedOutput::of(local().adapter, local().answers->base_model()));
-    const FloatMode mode = flush_denormals();
+    HIPPOCRYPT_TRY(const auto output, LoadedOutput::of(local().adapter, features_.base_model()));
     const std::size_t groups = firsts.size() - 1,
                       threads = std::clamp<std::size_t>(groups, 1, local().threads);
-    std::vector<UnitAdder> adders;
-    adders.reserve(threads);
-    for (std::size_t i = 0; i < threads; ++i) adders.emplace_back(local(), output, sum);
-    std::vector<Status> outcomes(threads);
+    std::vector<std::optional<UnitAdder>> adders(threads);
     UnitLosses losses(firsts.back());
-    run_pieces(groups, threads, [&](std::size_t index, std::size_t worker) {
+    const auto add_group = [&](std::size_t index, std::size_t worker, ClippedSum& own) -> Status {
       const std::size_t first = firsts[index], count = firsts[index + 1] - first;
-      const Result<UnitGroup> group = read(first, count);
-      if (!group) {
-        outcomes[worker] = group.error();
-        return;
-      }
-      adders[worker].add(phase().output, *group, std::span{losses}.subspan(first, count));
-    });
-    for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
-    for (UnitAdder& adder : adders) sum.merge(adder.take_sum());
+      HIPPOCRYPT_TRY(const UnitGroup group, read(first, count));
+      std::optional<UnitAdder>& kept = adders[worker];
+      UnitAdder& adder = kept ? *kept : kept.emplace(local(), output, own);
+      adder.add(OutputPhase{phase().kind}, group, std::span{losses}.subspan(first, count));
+      return {};
+    };
+    HIPPOCRYPT_TRY_VOID(add_in_parallel(groups, threads, sum, add_group));
     return losses;
   }
+
+  const AnswerFeatures& features_;
+};
+
+class LocalOutput final : public LocalPart {
+ public:
+  using LocalPart::LocalPart;
+
+  Result<PublicSequences> prepare_notes(const TextCodec&, const model::ModelConfig&,
+                                        HospitalData& data) const override {
+    const std::size_t before = sequence_count(data.train);
+    HIPPOCRYPT_TRY_VOID(bound_feature_units(config(), data.train));
+    if (!type_of(config().task).has_windows)
+      data.report.dropped_notes += before - sequence_count(data.train);
+    for (DataUnit& unit : data.train) std::ranges::for_each(unit.sequences, mark_answer_rows);
+    std::ranges::for_each(data.heldout, mark_answer_rows);
+    PublicSequences given;
+    if (!data.prefix.empty()) given.text.push_back({data.prefix, {}});
+    return given;
+  }
+  void mark_trial(TokenSequence& sequence) const override { mark_answer_rows(sequence); }
+
+  Status open_store(const FeatureSource& from, const Watcher& watcher) override {
+    HIPPOCRYPT_TRY(features_, AnswerFeatures::open(from, watcher));
+    return {};
+  }
+  bool has_store() const override { return features_ != nullptr; }
+  bool has_store_for(const model::LoraAdapter& adapter) const override {
+    return features_ && features_->is_for(adapter);
+  }
+  Result<LossSum> stored_loss(LocalModel& local,
+                              std::span<const TokenSequence> heldout) const override {
+    HIPPOCRYPT_TRY(const AnswerRows rows, features_->heldout_rows());
+    HIPPOCRYPT_TRY(const auto output, LoadedOutput::of(local.adapter, features_->base_model()));
+    LossSum sum{.of_tokens = output.losses(rows)};
+    auto first = sum.of_tokens.begin();
+    for (const TokenSequence& sequence : heldout) {
+      const auto end = first + static_cast<std::ptrdiff_t>(sequence.predicted());
+      local.count_loss(std::accumulate(first, end, 0.0), sequence.predicted(), sum);
+      first = end;
+    }
+    return sum;
+  }
+
+  std::unique_ptr<GradientSource> source(LocalModel& local, const Phase& phase) const override {
+    HIPPOCRYPT_CHECK(features_ != nullptr, "the site was not prepared");
+    return std::make_unique<OutputAdapterSource>(local, phase, *features_);
+  }
+
+ private:
+  std::unique_ptr<AnswerFeatures> features_;
 };
 
 }  // namespace
 
-std::unique_ptr<GradientSource> output_adapter_source(LocalModel& local, Phase phase) {
-  return std::make_unique<OutputAdapterSource>(local, phase);
+std::unique_ptr<LocalPart> local_output(const FederationConfig& config) {
+  return std::make_unique<LocalOutput>(config);
 }
 
 }  // namespace hippocrypt::federation

@@ -2,10 +2,12 @@
 
 namespace hippocrypt::federation {
 
-Parts::Parts(const FederationConfig& config) : config_{config} {
-  for (const auto make : {head_part, output_part, lora_part}) {
-    if (auto part = make(config)) parts_.push_back(std::move(part));
-  }
+Parts::Parts(const FederationConfig& config) : config_{&config} {
+  if (config.has_head() && config.task.matches_names()) parts_.push_back(name_part(config));
+  if (config.has_head()) parts_.push_back(head_part(config));
+  if (config.trains_output()) parts_.push_back(output_part(config));
+  if (config.adapter.sentence_selector) parts_.push_back(selector_part(config));
+  parts_.push_back(lora_part(config));
 }
 
 std::vector<Stage> Parts::stages() const {
@@ -28,15 +30,15 @@ std::uint64_t Parts::stored_bytes(std::uint64_t rows, const model::ModelConfig& 
 }
 
 std::size_t Parts::adapted_layers(std::size_t model_blocks) const {
-  const std::size_t layers = config_.layers_used(model_blocks);
-  return model_stage() ? layers - config_.adapter.first_block(layers) : 0;
+  const std::size_t layers = config_->layers_used(model_blocks);
+  return model_stage() ? layers - config_->adapter.first_block(layers) : 0;
 }
 
 bool Parts::passes_notes_ahead() const {
   const auto needs_pass = [](const Stage& stage) {
     return stage.rows ? stage.steps > 0 : stage.skips_inputs;
   };
-  return config_.training.hidden_states == StateKeeping::keep ||
+  return config_->training.hidden_states == StateKeeping::keep ||
          std::ranges::any_of(stages(), needs_pass);
 }
 

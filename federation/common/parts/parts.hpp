@@ -10,7 +10,13 @@ namespace hippocrypt::federation {
 /// A view that opens no file, and is cheap to make. The configuration must outlive it.
 class Parts {
  public:
+  using List = std::vector<std::unique_ptr<const TrainablePart>>;
+
   explicit Parts(const FederationConfig& config);
+
+  /// The parts are in the order of their phases.
+  List::const_iterator begin() const { return parts_.begin(); }
+  List::const_iterator end() const { return parts_.end(); }
 
   /// Returns one or two, in the order of training. One on stored rows may have no steps.
   std::vector<Stage> stages() const;
@@ -29,8 +35,8 @@ class Parts {
   Readout readout() const;
 
  private:
-  const FederationConfig& config_;
-  std::vector<std::unique_ptr<TrainablePart>> parts_;
+  const FederationConfig* config_;
+  List parts_;
 };
 
 }  // namespace hippocrypt::federation

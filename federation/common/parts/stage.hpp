@@ -21,9 +21,9 @@ struct StoredRows {
   std::size_t unit_tokens = 0;
   /// So many micro-batches of public text pass the model before the notes.
   std::size_t public_passes = 0;
-  bool passes_prefix = false;       ///< The task's examples pass the model once, too.
-  std::size_t further_values = 0;   ///< So many 16-bit values follow a row's hidden state.
-  std::size_t square_matrices = 0;  ///< The file holds so many of the order hidden + 1.
+  bool passes_prefix = false;         ///< The task's examples pass the model once, too.
+  std::size_t further_values = 0;     ///< So many 16-bit values follow a row's hidden state.
+  bool has_public_whitening = false;  ///< The file holds that matrix and its inverse.
 
   /// Returns the 16-bit values of a row.
   std::size_t width(const model::ModelConfig& shape) const {
@@ -35,7 +35,7 @@ struct StoredRows {
   /// Returns about the size of their file.
   std::uint64_t file_bytes(std::uint64_t rows, const model::ModelConfig& shape) const {
     const std::size_t order = shape->hidden + 1;
-    return bytes(rows, shape) + square_matrices * sizeof(float) * order * order;
+    return bytes(rows, shape) + (has_public_whitening ? 2 * sizeof(float) * order * order : 0);
   }
 };
 
@@ -52,6 +52,8 @@ struct Stage {
   bool skips_inputs = false;
   /// This setting bounds the tokens that a patient takes of a step's capacity.
   const char* step_tokens_key = "max_patient_tokens";
+  /// So many first steps release counts of tokens, and then second moments. The ledger names both.
+  std::uint64_t token_count_steps = 0, second_moment_steps = 0;
 
   bool passes_model() const { return !rows; }
 };

@@ -1,4 +1,4 @@
-#include "federation/optimizer/second_moments.hpp"
+#include "federation/common/parts/second_moments.hpp"
 
 #include <Eigen/Eigenvalues>
 #include <algorithm>

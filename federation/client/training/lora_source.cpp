@@ -1,0 +1,94 @@
+// The hospital's half of LoRA. What it keeps between steps is prepared in site_preparation.cpp.
+
+#include "federation/client/data/window_draw.hpp"
+#include "federation/client/features/feature_bounds.hpp"
+#include "federation/client/inputs/computed_input.hpp"
+#include "federation/client/training/gradient_source.hpp"
+#include "federation/common/activated_run.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// Lets another source start from DP-Forward's noisy embeddings, or from stored hidden states.
+class ReplacedInputs final : public MicroBatchSource {
+ public:
+  ReplacedInputs(LocalModel& local, Phase phase, std::unique_ptr<MicroBatchSource> inner)
+      : MicroBatchSource{local, phase}, inner_{std::move(inner)} {}
+
+  Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
+                                     ClippedSum& discarded) override {
+    auto guard = lock();
+    HIPPOCRYPT_TRY_VOID(local().replace_inputs(batch));
+    guard.unlock();
+    return inner_->add_micro_batch(batch, sum, discarded);
+  }
+
+ private:
+  std::unique_ptr<MicroBatchSource> inner_;
+};
+
+/// Lets another source compute only answers, which continue the cached inputs.
+class CachedInputs final : public MicroBatchSource {
+ public:
+  CachedInputs(LocalModel& local, Phase phase, std::unique_ptr<MicroBatchSource> inner)
+      : MicroBatchSource{local, phase}, inner_{std::move(inner)} {}
+
+  Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
+                                     ClippedSum& discarded) override {
+    HIPPOCRYPT_TRY_VOID(local().input_cache->fill(batch));
+    return inner_->add_micro_batch(batch, sum, discarded);
+  }
+
+ private:
+  std::unique_ptr<MicroBatchSource> inner_;
+};
+
+class LocalLora final : public LocalPart {
+ public:
+  using LocalPart::LocalPart;
+
+  Result<PublicSequences> prepare_notes(const TextCodec&, const model::ModelConfig& shape,
+                                        HospitalData& data) const override {
+    const FederationConfig& run = config();
+    // These prepare every sequence in advance, within a public bound for each patient.
+    if (run.dp_forward || run.training.hidden_states == StateKeeping::keep || sends_inputs(run))
+      draw_windows_once(data);
+    if (sends_inputs(run) || (skipped_blocks(run, shape) > 0 && run.token_bound() > 0))
+      HIPPOCRYPT_TRY_VOID(check_token_bound(run, stored_tokens(data.train)));
+    return PublicSequences{};
+  }
+
+  /// The sequence has no answer, so steps that compute only answers get its second half.
+  void mark_trial(TokenSequence& sequence) const override {
+    if (Parts{config()}.last_stage().skips_inputs)
+      take_as_input(sequence, (sequence.size() - 1) / 2);
+  }
+
+  std::unique_ptr<GradientSource> source(LocalModel& local, const Phase& phase) const override {
+    const bool is_encoder = local.head != nullptr;
+    if (local.backend.engine() != nullptr)
+      return is_encoder ? engine_encoder_source(local, phase) : engine_decoder_source(local, phase);
+    auto inner = is_encoder ? encoder_source(local, phase) : decoder_source(local, phase);
+    if (local.input_cache) return std::make_unique<CachedInputs>(local, phase, std::move(inner));
+    if (local.inputs) return std::make_unique<ReplacedInputs>(local, phase, std::move(inner));
+    return inner;
+  }
+
+ private:
+  void draw_windows_once(HospitalData& data) const {
+    for (DataUnit& unit : data.train) {
+      const std::size_t before = unit.sequences.size();
+      unit = draw_windows(unit, config().run.seed, 0);
+      if (!type_of(config().task).has_windows)
+        data.report.dropped_notes += before - unit.sequences.size();
+    }
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<LocalPart> local_lora(const FederationConfig& config) {
+  return std::make_unique<LocalLora>(config);
+}
+
+}  // namespace hippocrypt::federation
