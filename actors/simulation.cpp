@@ -133,13 +133,8 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
 /// Besides the configuration: what must be as it was for a run to go on.
 std::vector<federation::Setting> settings_of(const SimulationOptions& options,
                                              const SharedStart& start) {
-  const FederationConfig& config = options.config;
-  std::vector<federation::Setting> began;
-  if (options.resume) {
-    if (const auto kept = federation::RunJournal::settings_in(*options.resume)) began = *kept;
-  }
-  auto settings = federation::federation_settings(config);
-  settings.push_back(weights_setting(config, start.weights, began));
+  auto settings = federation::federation_settings(options.config);
+  settings.push_back(federation::weights_setting(start.weights));
   return settings;
 }
 

@@ -9,6 +9,7 @@
 #include "app/common/scratch_folder.hpp"
 #include "app/compare/comparison.hpp"
 #include "app/inference/scoring/evaluation.hpp"
+#include "app/records/runs/begun_settings.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/run_lookup.hpp"
@@ -41,12 +42,18 @@ Status check_testable(const FederationConfig& config) {
 
 /// Returns the run's settings with noise, local compute, and room for `planted` further patients.
 Result<FederationConfig> private_settings(Document document, const FederationConfig& own,
+                                          std::vector<federation::Setting> begun,
                                           std::size_t planted) {
   for (const char* key : {"evaluation", "privacy.public"}) document.remove(key);
+  std::erase_if(begun, [&own](const federation::Setting& setting) {
+    return !is_private(own.privacy) || setting.key.starts_with("evaluation.") ||
+           setting.key.starts_with("encryption.") || setting.key == "privacy.expected_lot" ||
+           setting.key == "training.accumulate";
+  });
   if (!is_private(own.privacy)) HIPPOCRYPT_TRY_VOID(set_epsilon(document, usual_epsilon));
   if (own.encryption.uses_server() || own.encryption.is_automatic())
     HIPPOCRYPT_TRY_VOID(document.apply("encryption.oracle=plain-int8"));
-  HIPPOCRYPT_TRY(const FederationConfig derived, read_config(document));
+  HIPPOCRYPT_TRY(const FederationConfig derived, read_config(document, {.begun = begun}));
   if (derived.privacy.patients == 0) return derived;
   // What these two have decided is written below.
   for (const char* key : {"training.epochs", "training.batch_size"}) document.remove(key);
@@ -56,7 +63,7 @@ Result<FederationConfig> private_settings(Document document, const FederationCon
         fmt::format("run.steps_per_round={}", derived.run.steps_per_round),
         fmt::format("run.rounds={}", derived.run.rounds)})
     HIPPOCRYPT_TRY_VOID(document.apply(change));
-  return read_config(document);
+  return read_config(document, {.begun = begun});
 }
 
 /// Leaves out the training patients beyond `most`, so that no planted one is left out for them.
@@ -163,12 +170,14 @@ std::size_t TestedModel::leaked() const {
 Result<Memorisation> audit_memorisation(const AuditOptions& options, ProgressListener& progress) {
   HIPPOCRYPT_CHECK(options.stop != nullptr);
   std::filesystem::path folder;
+  std::vector<federation::Setting> begun;
   if (options.config.empty()) {
     HIPPOCRYPT_TRY(folder, find_run(options.run));
+    begun = begun_settings(folder);
   }
   auto document = options.config.empty() ? document_of_run(folder)
                                          : Document::load(options.config, options.overrides);
-  const auto own = document ? read_config(*document) : document.error();
+  const auto own = document ? read_config(*document, {.begun = begun}) : document.error();
   if (!own) return Error{Errc::unsupported, own.error().detail};
   HIPPOCRYPT_TRY_VOID(check_testable(*own));
   const auto named =
@@ -182,7 +191,8 @@ Result<Memorisation> audit_memorisation(const AuditOptions& options, ProgressLis
   std::vector<PlantedSecret> secrets = invent_secrets(own->run.seed);
   std::size_t planted = 0;
   for (const PlantedSecret& secret : secrets) planted += secret.notes;
-  HIPPOCRYPT_TRY(FederationConfig config, private_settings(std::move(*document), *own, planted));
+  HIPPOCRYPT_TRY(FederationConfig config,
+                 private_settings(std::move(*document), *own, begun, planted));
   HIPPOCRYPT_TRY(notes::NoteFile file, federation::RunNotes{config}.read(hospital));
   if (own->privacy.patients > 0) keep_first_patients(file, own->privacy.patients);
   return MemorisationTest{std::move(config), hospital, std::move(file), *options.stop, progress}

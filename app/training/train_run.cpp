@@ -147,13 +147,9 @@ class SoloRun {
   /// Applies what an earlier process had released after its last checkpoint, and keeps it; a new
   /// run keeps its start, so that its first steps can be applied again, too.
   Status open_journal() {
-    Sha256 settings;
-    for (const auto& [key, value] : state_.settings) settings.add_field(key).add_field(value);
-    HIPPOCRYPT_TRY(steps_, federation::DurableSteps::open(
-                               site_,
-                               {folder_ / "checkpoints" / "steps.journal", settings.finish(),
-                                site_.trainer().steps_done(), total_steps(), options_.on_stage},
-                               state_.values));
+    HIPPOCRYPT_TRY(steps_, federation::DurableSteps::open_alone(site_, folder_ / "checkpoints",
+                                                                state_.settings, options_.on_stage,
+                                                                state_.values));
     const std::uint64_t replayed = steps_->taken_again();
     if (options_.resume && replayed == 0) return {};
     if (replayed > 0) {
