@@ -105,7 +105,7 @@ class History(FrontEndTest):
         (self.folder / "federation.toml").write_text(
             f'[run]\nname = "{name}"\nrounds = 1\nsteps_per_round = 1\n[model]\npath = "{ENCODER}"\n'
             f"{start}[head]\nlearning_rate = 0.001\n"
-            '[task]\ntype = "extraction"\nkinds = ["finding"]\nassertions = ["absent"]\n'
+            '[task]\ntype = "extraction"\nkinds = ["finding"]\nassertions = ["absent"]\ntagging = "words"\n'
             f'[privacy]\npatients = 20\nsampling_rate = 1\n{privacy}\n[encryption]\noracle = "plain-int8"\n'
             f'[secagg]\nenabled = false\n[[hospital]]\nname = "{hospital}"\nnotes = "{use.notes}"\n')
 

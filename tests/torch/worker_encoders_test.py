@@ -13,7 +13,8 @@ from program import SOURCE
 from with_torch import TORCH, TorchTest, flags
 
 FAMILIES = Path(__file__).with_name("encoder_families.py")
-TASKS = {"extract": 'type = "extraction"\nkinds = ["drug"]', "classify": 'type = "classification"\nlabels = ["a", "b"]'}
+TASKS = {"extract": 'type = "extraction"\nkinds = ["drug"]\ntagging = "words"',
+         "classify": 'type = "classification"\nlabels = ["a", "b"]'}
 # Every patient is in every batch and there is no noise, so a run has only one possible result.
 STUDY = """run = {{name = "{name}", seed = 1, rounds = 2, steps_per_round = 1}}
 model = {{path = "{model}"}}
