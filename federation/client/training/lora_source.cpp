@@ -9,7 +9,8 @@
 namespace hippocrypt::federation {
 namespace {
 
-/// Lets another source start from DP-Forward's noisy embeddings, or from stored hidden states.
+/// Lets another source continue cached inputs, or start from DP-Forward's noisy embeddings or from
+/// stored hidden states.
 class ReplacedInputs final : public MicroBatchSource {
  public:
   ReplacedInputs(LocalModel& local, Phase phase, std::unique_ptr<MicroBatchSource> inner)
@@ -17,25 +18,12 @@ class ReplacedInputs final : public MicroBatchSource {
 
   Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
                                      ClippedSum& discarded) override {
-    auto guard = lock();
-    HIPPOCRYPT_TRY_VOID(local().replace_inputs(batch));
-    guard.unlock();
-    return inner_->add_micro_batch(batch, sum, discarded);
-  }
-
- private:
-  std::unique_ptr<MicroBatchSource> inner_;
-};
-
-/// Lets another source compute only answers, which continue the cached inputs.
-class CachedInputs final : public MicroBatchSource {
- public:
-  CachedInputs(LocalModel& local, Phase phase, std::unique_ptr<MicroBatchSource> inner)
-      : MicroBatchSource{local, phase}, inner_{std::move(inner)} {}
-
-  Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
-                                     ClippedSum& discarded) override {
-    HIPPOCRYPT_TRY_VOID(local().input_cache->fill(batch));
+    if (local().input_cache) {
+      HIPPOCRYPT_TRY_VOID(local().input_cache->fill(batch));
+    } else if (local().inputs) {
+      const auto guard = lock();
+      HIPPOCRYPT_TRY_VOID(local().replace_inputs(batch));
+    }
     return inner_->add_micro_batch(batch, sum, discarded);
   }
 
@@ -69,9 +57,7 @@ class LocalLora final : public LocalPart {
     if (local.backend.engine() != nullptr)
       return is_encoder ? engine_encoder_source(local, phase) : engine_decoder_source(local, phase);
     auto inner = is_encoder ? encoder_source(local, phase) : decoder_source(local, phase);
-    if (local.input_cache) return std::make_unique<CachedInputs>(local, phase, std::move(inner));
-    if (local.inputs) return std::make_unique<ReplacedInputs>(local, phase, std::move(inner));
-    return inner;
+    return std::make_unique<ReplacedInputs>(local, phase, std::move(inner));
   }
 
  private:
