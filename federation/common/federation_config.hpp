@@ -163,9 +163,6 @@ struct TrainingConfig {
   /// Without noise, a batch samples single notes, of which the largest hospital has so many. With
   /// 0, it samples privacy units.
   std::uint64_t notes = 0;
-  /// Set when a run of an earlier release resumes, never by a file: its held-out loss covers the
-  /// first notes that fit, and not a sample of all.
-  bool takes_first_heldout = false;
 
   /// Returns the most tokens that a patient takes of a step's capacity.
   std::uint32_t patient_step_tokens() const {
