@@ -141,19 +141,15 @@ class Bench {
     return {};
   }
 
-  /// Gives an output adapter as many tokens as it can have, and returns its first step on the rows.
-  static std::uint64_t fill_output_slots(federation::LocalSite& hospital, std::span<float> values) {
-    const model::OutputLayout layout = hospital.model().adapter.config().output();
-    const std::span<float> slots = layout.slots_in(values.last(layout.size()));
-    std::iota(slots.begin(), slots.end(), 1.0F);
-    return hospital.model().phases.selection_steps;
-  }
-
   /// Only the work on the units grows with the batch. The first step also fills the caches.
   Status time_head_step(federation::LocalSite& hospital) {
+    const federation::TrainingPhases& phases = hospital.model().phases;
+    model::LoraAdapter adapter = hospital.trainer().adapter_of(hospital.start_values());
+    for (const auto& part : phases.parts()) part->fill_for_timing(adapter);
     std::vector<float> values = hospital.start_values();
-    const std::uint64_t timed =
-        hospital.config().trains_output() ? fill_output_slots(hospital, values) : 0;
+    model::gather<float>(adapter, phases.trainable(), values);
+    const federation::Stage first = phases.parts().stages().front();
+    const std::uint64_t timed = first.token_count_steps + first.second_moment_steps;
     HIPPOCRYPT_TRY_VOID(take_step(hospital, timed, values));
     const std::atomic<bool> never{false};
     double work = 0;
