@@ -126,7 +126,9 @@ Result<std::unique_ptr<FeatureStore>> FeatureStore::open(FeatureSource source,
   if (auto head = task::make_head(source.config.task); !head->reads_states())
     return std::unique_ptr<FeatureStore>{new ZeroFeatures{std::move(source), std::move(head)}};
   const std::string what = fmt::format("the features of layer {}", source.config.head.layer);
-  const Hash256 origin = feature_origin(source);
+  const task::HeadLayout layout = task::head_layout(source.config.task);
+  const Hash256 origin =
+      feature_origin(source, layout.scores_mentions() ? 2 : std::uint64_t{layout.has_tags()});
   const std::size_t hidden = source.shape->hidden;
   auto store = std::make_unique<SealedFeatures>(std::move(source), origin, hidden);
   HIPPOCRYPT_TRY_VOID(store->start(what, watcher));
