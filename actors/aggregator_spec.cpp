@@ -65,6 +65,11 @@ Result<std::unique_ptr<federation::Strategy>> strategy_of(const FederationConfig
   return strategy;
 }
 
+bool fills_tables(const FederationConfig& config) {
+  const federation::TrainingPhases phases{config};
+  return std::ranges::any_of(phases.all(), &federation::Phase::fills_table);
+}
+
 Result<federation::CollectorFactory> collectors_of(const AggregatorParts& parts,
                                                    std::size_t value_count) {
   if (parts.secure == nullptr) return plain_collectors(parts.config, value_count);
@@ -107,8 +112,10 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   spec->coordinator = coordinator_config(config, least);
   spec->coordinator.withdrawn_return = parts.hospitals_return;
   HIPPOCRYPT_TRY(spec->strategy, strategy_of(config, parts.adapter));
-  spec->strategy = std::make_unique<federation::SelectingStrategy>(std::move(spec->strategy),
-                                                                   config, parts.adapter.config());
+  if (fills_tables(config)) {
+    spec->strategy = std::make_unique<federation::SelectingStrategy>(
+        std::move(spec->strategy), config, parts.adapter.config());
+  }
   HIPPOCRYPT_TRY(auto values, start_values(parts));
   spec->initial = federation::round_vector(config.aggregation.strategy, std::move(values));
   HIPPOCRYPT_TRY(spec->collectors,
