@@ -7,8 +7,8 @@
 #include <tuple>
 
 #include "federation/common/federation_config.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 #include "privacy/audit/engine/engine_subject.hpp"
 #include "privacy/audit/noise_checks.hpp"
 #include "privacy/audit/sampler_checks.hpp"

@@ -12,7 +12,6 @@
 #include "base/local_cache.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/infinity.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -110,7 +109,7 @@ Result<double> search_noise(const NoiseTarget& target, Accountant accountant,
     HIPPOCRYPT_TRY_VOID(pld_epsilon({}, target.delta));
   }
   RdpAccountant rdp;
-  PldAccountant pld;
+  RunningLoss pld;
   for (const SampledGaussian& event : spent) {
     rdp.add(event);
     pld.add(event);
@@ -133,7 +132,7 @@ Result<double> search_noise(const NoiseTarget& target, Accountant accountant,
 bool is_least_rounded_noise(const NoiseTarget& target, double noise) {
   const double units = std::round(noise * 1e4);
   if (!(noise > smallest_noise && noise <= largest_noise) || units / 1e4 != noise) return false;
-  PldAccountant account;
+  RunningLoss account;
   const auto epsilon_of = [&](double sigma) {
     return account.epsilon_with({target.sampling_rate, sigma, target.steps, target.replaces}, 1,
                                 target.delta);

@@ -6,13 +6,28 @@
 #include <numbers>
 
 #include "hippocrypt/check.hpp"
-#include "privacy/accounting/complex_power.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
 
 constexpr std::size_t fewest_frequencies = 32, most_frequencies = 32768;
 constexpr double negligible_value = 1e-14;
+
+/// Multiplies without the standard's care for infinities.
+std::complex<double> times(std::complex<double> a, std::complex<double> b) {
+  return {a.real() * b.real() - a.imag() * b.imag(), a.real() * b.imag() + a.imag() * b.real()};
+}
+
+/// Returns base^exponent by squaring. Parts that vanish become 0 before they are denormal.
+std::complex<double> power(std::complex<double> base, std::uint64_t exponent) {
+  std::complex<double> result{1.0, 0.0};
+  for (;; base = times(base, base)) {
+    if ((exponent & 1U) != 0) result = times(result, base);
+    exponent >>= 1U;
+    if (exponent == 0) return result;
+    if (std::norm(base) < 1e-80 || std::norm(result) < 1e-80) return {0.0, 0.0};
+  }
+}
 
 /// Returns the real part of the sum of terms[k] e^(i k angle).
 double sum_of_waves(std::span<const std::complex<double>> terms, double angle) {

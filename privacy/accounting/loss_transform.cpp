@@ -6,7 +6,6 @@
 #include <numbers>
 
 #include "hippocrypt/check.hpp"
-#include "privacy/accounting/loss_pmf.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

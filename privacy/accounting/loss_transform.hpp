@@ -27,6 +27,9 @@ namespace hippocrypt::privacy {
 /// Says which of two neighbouring data sets has the unit. A replacement has the same loss in both.
 enum class LossDirection { remove, add };
 
+/// Below this much noise the losses of one step leave the range of a double's exponential.
+inline constexpr double smallest_loss_sigma = 0.05;
+
 /// Frequency k is t = k * frequency_spacing * theta.
 inline constexpr double frequency_spacing = 0.1;
 

@@ -44,13 +44,6 @@ double ReplacementLoss::log_ratio(double z) const {
   return excess > -0.5 ? std::log1p(excess) : std::log((1.0 - q_) + q_ * std::exp(u));
 }
 
-double ReplacementLoss::z_at(double loss) const {
-  // With t = e^(z / sigma^2), P(z) = e^loss Q(z) is a quadratic equation in t.
-  const double variance = sigma_ * sigma_;
-  const double odds = (1.0 - q_) / q_ * std::exp(0.5 / variance);
-  return variance * (0.5 * loss + std::asinh(odds * std::sinh(0.5 * loss)));
-}
-
 double ReplacementLoss::log_density(double z) const {
   const double t = z / sigma_;
   return log_ratio(-z) - 0.5 * t * t - std::log(sigma_ * std::sqrt(2.0 * std::numbers::pi));

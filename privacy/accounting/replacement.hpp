@@ -20,8 +20,6 @@ class ReplacementLoss {
   explicit ReplacementLoss(const SampledStep& step);
 
   double loss(double z) const { return log_ratio(z) - log_ratio(-z); }
-  /// Returns the inverse of loss().
-  double z_at(double loss) const;
   /// Returns log Q(z).
   double log_density(double z) const;
 

@@ -5,7 +5,7 @@
 
 #include "hippocrypt/check.hpp"
 #include "privacy/accounting/calibration.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -14,6 +14,8 @@ using Charges = std::vector<SampledGaussian>;
 
 /// Each open choice doubles the work of the tight bound, so more get the Renyi bound.
 constexpr std::size_t most_open_choices = 4;
+/// Bounds the work that a bound from a file or a message can cause.
+constexpr std::size_t most_stretches = 32;
 
 /// Uses the accountant that has derived the noise, so that a run's bound never exceeds its target.
 double epsilon_of_charges(const Charges& charges, double delta) {
@@ -69,7 +71,7 @@ bool RunBound::is_valid() const {
   };
   return sampling_rate > 0 && sampling_rate <= 1 && delta > 0 && delta < 1 && overflow_delta >= 0 &&
          overflow_delta <= 1 && capped_epsilon >= 0 && std::isfinite(capped_epsilon) &&
-         training.size() <= max_pld_mechanisms && std::ranges::all_of(training, is_charge) &&
+         training.size() <= most_stretches && std::ranges::all_of(training, is_charge) &&
          is_charge({evaluation_noise, evaluations}) &&
          (!sharing.is_shared() || (sharing.colluders < sharing.contributors && !has_cap));
 }

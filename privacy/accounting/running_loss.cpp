@@ -10,7 +10,6 @@
 #include "hippocrypt/check.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/accounting/infinity.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -65,6 +64,22 @@ double total_variation(std::span<const Stretch> stretches) {
     sum += static_cast<double>(count) * step.sampling_rate * of_gaussians;
   }
   return sum * (1 + 1e-9);
+}
+
+Status check_pld_delta(double delta) {
+  if (delta >= smallest_pld_delta && delta < 1.0) return {};
+  return Error{
+      Errc::out_of_range,
+      fmt::format("the PLD accountant's delta is {:g}; it must be a value from {:g} to below 1",
+                  delta, smallest_pld_delta)};
+}
+
+Status check_pld_noise(double sigma) {
+  if (sigma >= smallest_loss_sigma) return {};
+  return Error{Errc::unsupported,
+               fmt::format("the PLD accountant needs a noise multiplier of at least {}, but this "
+                           "one is {:g}; use the RDP figure",
+                           smallest_loss_sigma, sigma)};
 }
 
 }  // namespace
@@ -163,6 +178,15 @@ Result<double> RunningLoss::epsilon_with(const SampledGaussian& event, std::uint
     return known->second;
   if (shared.figures.size() == SharedLosses::most_figures) shared.figures.clear();
   return shared.figures.emplace(question, computed_epsilon(recent, delta)).first->second;
+}
+
+Result<double> pld_epsilon(std::span<const SampledGaussian> events, double delta) {
+  std::map<SampledStep, std::uint64_t> counts;
+  for (const SampledGaussian& event : events) counts[event.step()] += event.steps;
+  RunningLoss loss;
+  for (const auto& [step, count] : counts)
+    loss.add({step.sampling_rate, step.noise_multiplier, count, step.replaces});
+  return loss.epsilon(delta);
 }
 
 }  // namespace hippocrypt::privacy

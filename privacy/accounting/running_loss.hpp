@@ -1,7 +1,7 @@
 #pragma once
-// The tight epsilon of an account that grows. Earlier steps are composed once (loss_spectrum.hpp),
-// so the time of a figure does not depend on them. A figure depends only on the steps up to it, and
-// not on the questions that were asked before.
+// The tight epsilon of planned steps, and of an account that grows. Earlier steps are composed once
+// (loss_spectrum.hpp), so the time of a figure does not depend on them. A figure depends only on
+// the steps up to it, and not on the questions that were asked before.
 
 #include <cmath>
 #include <cstdint>
@@ -15,6 +15,9 @@
 #include "privacy/accounting/rdp_accountant.hpp"
 
 namespace hippocrypt::privacy {
+
+/// Below this delta the figure is refused.
+inline constexpr double smallest_pld_delta = 1e-12;
 
 /// It is not thread-safe, but several objects may be used at once.
 class RunningLoss {
@@ -59,5 +62,8 @@ class RunningLoss {
   std::map<std::pair<int, LossDirection>, Composed<double>> log_moments_;
   std::map<std::pair<int, LossDirection>, Composed<LossSpectrum>> spectra_;
 };
+
+/// Returns the epsilon of all `events`, whatever their order. Errors: those of RunningLoss.
+Result<double> pld_epsilon(std::span<const SampledGaussian> events, double delta);
 
 }  // namespace hippocrypt::privacy

@@ -2,8 +2,8 @@
 
 #include "app/records/runs/budget_tables.hpp"
 #include "app/records/runs/run_budgets.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/infinity.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 #include "tests/privacy/accounting/golden_events.hpp"
 #include "tests/support/errors.hpp"
 

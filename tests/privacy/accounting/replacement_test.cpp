@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "privacy/accounting/analytic_gaussian.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

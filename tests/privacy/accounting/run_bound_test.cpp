@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-#include "privacy/accounting/pld_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

@@ -2,14 +2,12 @@
 
 #include <algorithm>
 #include <cmath>
-#include <numbers>
-#include <random>
 
 #include <gtest/gtest.h>
 
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/accounting/infinity.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
+#include "tests/privacy/accounting/hockey_stick.hpp"
 
 namespace hippocrypt::privacy {
 namespace running_loss_test {
@@ -22,10 +20,7 @@ double epsilon_of(std::span<const SampledGaussian> events, double delta) {
 
 /// Returns the exact curve of one step that removes a unit.
 double exact_delta(const SampledGaussian& step, double epsilon) {
-  const double q = step.sampling_rate, sigma = step.noise_multiplier;
-  const double threshold = sigma * sigma * std::log1p(std::expm1(epsilon) / q) + 0.5;
-  const auto above = [sigma](double z) { return 0.5 * std::erfc(z / sigma / std::numbers::sqrt2); };
-  return q * above(threshold - 1) - (std::expm1(epsilon) + q) * above(threshold);
+  return sampled_gaussian_delta(step.step(), Direction::remove, epsilon);
 }
 
 TEST(RunningLoss, BoundsTheExactCurveOfOneStepClosely) {
@@ -47,22 +42,30 @@ TEST(RunningLoss, BoundsManyStepsThatAreNearlyGaussianClosely) {
   EXPECT_LE(epsilon_of({&steps, 1}, 1e-5), exact + 1e-7);
 }
 
-TEST(RunningLoss, AgreesWithTheAccountantOnAGrid) {
-  std::mt19937_64 random{7};  // NOLINT(bugprone-random-generator-seed): the test is seeded.
-  const auto between = [&random](double low, double high) {
-    return low * std::pow(high / low, std::generate_canonical<double, 53>(random));
-  };
-  for (int trial = 0; trial < 12; ++trial) {
-    std::vector<SampledGaussian> events{{between(0.01, 0.5), between(0.7, 5.0),
-                                         static_cast<std::uint64_t>(between(1, 300)),
-                                         trial % 3 == 0}};
-    if (trial % 2 == 0) events.push_back({1, between(1.0, 5.0), 1, trial % 4 == 0});
-    if (trial % 4 == 1) events.push_back({between(0.05, 0.5), between(0.7, 3.0), 20});
-    const double delta = trial % 5 == 0 ? 1e-9 : 1e-5;
-    const double on_grid = pld_epsilon(events, delta).value();
-    // An account must not exceed the planned bound, which is the one on the grid.
-    EXPECT_LE(epsilon_of(events, delta), on_grid + 2e-6) << trial;
-    EXPECT_GE(epsilon_of(events, delta), on_grid - 1e-4) << trial;
+// Release 0.6.0 gave these bounds by another method: it convolved the losses on a grid.
+TEST(RunningLoss, AgreesWithAConvolutionOnAGrid) {
+  const std::tuple<std::vector<SampledGaussian>, double, double> cases[] = {
+      {{{0.02, 0.9, 150, true}, {1, 2.5, 1, true}}, 1e-9, 6.501030349},
+      {{{0.3, 3, 40}, {0.1, 0.8, 20}}, 1e-5, 6.344176010},
+      {{{0.05, 0.7, 3}, {1, 1.2, 1}}, 1e-5, 4.384915746},
+      {{{0.45, 4, 280, true}}, 1e-5, 22.252152767},
+      {{{0.012, 1.5, 1}, {1, 4.5, 1, true}}, 1e-5, 1.748367173},
+      {{{0.1, 1.1, 60}, {0.4, 2, 20}}, 1e-9, 9.686284181}};
+  for (const auto& [events, delta, on_grid] : cases) {
+    EXPECT_LE(epsilon_of(events, delta), on_grid + 2e-6) << on_grid;
+    EXPECT_GE(epsilon_of(events, delta), on_grid - 1e-4) << on_grid;
+  }
+}
+
+TEST(RunningLoss, NeverExceedsThePlannedBoundAsItGrows) {
+  for (const SampledGaussian planned : {SampledGaussian{0.01, 0.3426, 2}, {0.1, 1.3, 40, true}}) {
+    const double bound = pld_epsilon({&planned, 1}, 1e-5).value();
+    RunningLoss account;
+    for (std::uint64_t step = 0; step < planned.steps; ++step) {
+      account.add({planned.sampling_rate, planned.noise_multiplier, 1, planned.replaces});
+      EXPECT_LE(account.epsilon(1e-5).value(), bound);
+    }
+    EXPECT_EQ(account.epsilon(1e-5).value(), bound);
   }
 }
 

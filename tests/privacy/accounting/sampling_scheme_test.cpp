@@ -8,7 +8,7 @@
 #include "privacy/accounting/amplification.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 #include "tests/privacy/golden.hpp"
 
 namespace hippocrypt::privacy {

@@ -7,7 +7,7 @@
 
 #include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/overflow.hpp"
-#include "privacy/accounting/pld_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 #include "tests/privacy/golden.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
 

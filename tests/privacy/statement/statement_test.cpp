@@ -3,7 +3,7 @@
 
 #include <cmath>
 
-#include "privacy/accounting/pld_accountant.hpp"
+#include "privacy/accounting/running_loss.hpp"
 #include "privacy/statement/figures.hpp"
 #include "privacy/statement/public_curve.hpp"
 #include "privacy/statement/release.hpp"
