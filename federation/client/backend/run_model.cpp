@@ -36,7 +36,6 @@ Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
 Result<model::ModelBundle> open_run_model(const FederationConfig& config, const Watcher& watcher,
                                           const std::shared_ptr<GradientEngine>& running) {
   const std::string spec = config.model.path.string();
-  if (!config.has_head()) return open_model_for(config.encryption, spec, watcher, running);
   const std::size_t layers = opened_layers(config);
   HIPPOCRYPT_TRY(auto bundle,
                  open_unhashed_model_for(config.encryption, spec, watcher, running, layers));
