@@ -9,7 +9,6 @@
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
-#include "federation/client/state/kept_whitening.hpp"
 #include "federation/client/state/step_journal.hpp"
 #include "federation/client/training/incoming_adapter.hpp"
 #include "model/files/open_weights.hpp"
@@ -49,7 +48,9 @@ Status replay_steps(const std::filesystem::path& file, const std::string& base_m
                  federation::AdapterOptimizer::create(config, adapter, config.privacy.clip));
   HIPPOCRYPT_TRY_VOID(optimizer.restore(std::move(state.optimizer),
                                         std::max<std::uint64_t>(state.steps_done, 1) - 1));
-  std::vector<float> whitening = federation::kept_whitening(file.parent_path());
+  std::vector<float> whitening;
+  if (auto kept = federation::load_checkpoint(file.parent_path() / federation::whitening_file))
+    whitening = std::move(kept->values);
   const auto apply = [&](const federation::JournalRecord& record) -> Status {
     if (record.update.size() != optimizer.gradient_size(record.step))
       return Error{Errc::mismatch, "the journal's update does not have the adapter's size"};

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/format_version.hpp"
-#include "base/sha256.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -31,10 +31,7 @@ Status RunStore::save_global(std::uint32_t round, const std::vector<float>& valu
   writer.write(round);
   writer.write(std::uint64_t{values.size()});
   writer.append(raw_bytes(values));
-  Bytes bytes = std::move(writer).take();
-  const Hash256 hash = sha256(bytes);
-  bytes.insert(bytes.end(), hash.begin(), hash.end());
-  return write_file_atomically(file_of(round), bytes);
+  return write_file_atomically(file_of(round), with_checksum(std::move(writer).take()));
 }
 
 void RunStore::forget_other_globals(std::uint32_t round) const {
@@ -55,16 +52,14 @@ Result<std::vector<float>> RunStore::load_global(std::uint32_t round) const {
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(path, file_limit_bytes));
   constexpr std::size_t hash_size = std::tuple_size_v<Hash256>;
   if (bytes.size() < hash_size) return Error{Errc::malformed, path.string() + ": truncated"};
-  const ByteView content = ByteView{bytes}.first(bytes.size() - hash_size);
-  ByteReader reader{content};
+  ByteReader reader{ByteView{bytes}.first(bytes.size() - hash_size)};
   HIPPOCRYPT_TRY(const auto magic, reader.read<std::uint32_t>());
   HIPPOCRYPT_TRY(const auto version, reader.read<std::uint32_t>());
   if (magic != file_magic) {
     return Error{Errc::malformed, path.string() + ": this is not the global adapter of a run"};
   }
   HIPPOCRYPT_TRY_VOID(check_version(path.string(), version, file_version));
-  const Hash256 hash = sha256(content);
-  if (!std::equal(hash.begin(), hash.end(), bytes.end() - hash_size)) {
+  if (!checked_content(bytes)) {
     return Error{Errc::tampered, path.string() + ": its hash does not match its content"};
   }
   HIPPOCRYPT_TRY(const auto stored_round, reader.read<std::uint32_t>());

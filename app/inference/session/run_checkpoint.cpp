@@ -132,10 +132,7 @@ Result<std::filesystem::path> newest_kept_file(const std::filesystem::path& run_
 
 Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& file) {
   const auto round = round_in_name(file);
-  if (!round) {
-    HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, federation::max_checkpoint_bytes));
-    return federation::decode_checkpoint(bytes, file.string());
-  }
+  if (!round) return federation::load_checkpoint(file);
   const auto run = run_of_checkpoint(file);
   // The folder of a hospital that has joined has only that hospital's journal.
   auto journal = federation::RunJournal::file_in(run);

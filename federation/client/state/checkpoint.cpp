@@ -1,17 +1,14 @@
 #include "federation/client/state/checkpoint.hpp"
 
-#include <algorithm>
-
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/format_version.hpp"
-#include "base/sha256.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 constexpr std::uint32_t checkpoint_magic = 0x4b435048;  // "HPCK"
 constexpr std::uint32_t checkpoint_version = 2;         // 1 had no clip
-constexpr std::size_t hash_bytes = std::tuple_size_v<Hash256>;
 constexpr std::uint32_t kind_adamw = 0, kind_sgd = 1;
 
 void write_floats(ByteWriter& writer, const std::vector<float>& values) {
@@ -123,23 +120,17 @@ Bytes encode(const Checkpoint& checkpoint) {
   write_floats(writer, checkpoint.values);
   write_optimizer(writer, checkpoint.optimizer);
   writer.write(checkpoint.clip);
-  Bytes bytes = std::move(writer).take();
-  const Hash256 hash = sha256(bytes);
-  bytes.insert(bytes.end(), hash.begin(), hash.end());
-  return bytes;
+  return with_checksum(std::move(writer).take());
 }
 
 Result<Checkpoint> decode_checkpoint(ByteView bytes, const std::string& source) {
-  const auto damaged = [&source] {
+  const auto content = checked_content(bytes);
+  if (!content) {
     return Error{Errc::tampered, source +
                                      ": its hash does not match its content; remove it to continue "
                                      "from the checkpoint before it"};
-  };
-  if (bytes.size() < hash_bytes) return damaged();
-  const ByteView content = bytes.first(bytes.size() - hash_bytes);
-  const Hash256 hash = sha256(content);
-  if (!std::equal(hash.begin(), hash.end(), bytes.end() - hash_bytes)) return damaged();
-  ByteReader reader{content};
+  }
+  ByteReader reader{*content};
   const auto magic = reader.read<std::uint32_t>();
   const auto version = reader.read<std::uint32_t>();
   if (!magic || !version || *magic != checkpoint_magic) {

@@ -23,6 +23,11 @@ bool is_checkpoint(const std::string& name) {
 
 }  // namespace
 
+Result<Checkpoint> load_checkpoint(const std::filesystem::path& file) {
+  HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, max_checkpoint_bytes));
+  return decode_checkpoint(bytes, file.string());
+}
+
 std::vector<std::filesystem::path> CheckpointStore::files() const {
   auto found = folder_entries(folder_);
   std::erase_if(found, [](const auto& path) { return !is_checkpoint(path.filename().string()); });
@@ -45,8 +50,7 @@ Result<Checkpoint> CheckpointStore::load_latest() const {
   if (found.empty()) {
     return Error{Errc::not_found, folder_.string() + ": holds no checkpoint to continue from"};
   }
-  HIPPOCRYPT_TRY(const Bytes bytes, read_file(found.back(), max_checkpoint_bytes));
-  return decode_checkpoint(bytes, found.back().string());
+  return load_checkpoint(found.back());
 }
 
 }  // namespace hippocrypt::federation

@@ -10,6 +10,13 @@ namespace hippocrypt::federation {
 /// Larger files are not read: an adapter of 1 GB with AdamW's two moments.
 inline constexpr std::size_t max_checkpoint_bytes = std::size_t{4} << 30;
 
+/// This file beside the checkpoints has their format. Its values are the public whitening of a
+/// head, whose copy among the features is sealed under a key that only the notes give.
+inline constexpr const char* whitening_file = "whitening.state";
+
+/// Errors: those of read_file and decode_checkpoint.
+Result<Checkpoint> load_checkpoint(const std::filesystem::path& file);
+
 class CheckpointStore {
  public:
   /// Keeps the last `kept` (at least 1) checkpoints.

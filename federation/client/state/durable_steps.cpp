@@ -1,6 +1,7 @@
 #include "federation/client/state/durable_steps.hpp"
 
-#include "federation/client/state/kept_whitening.hpp"
+#include "base/file.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
 
 namespace hippocrypt::federation {
 
@@ -23,8 +24,11 @@ Result<std::unique_ptr<DurableSteps>> DurableSteps::open_alone(
     LocalSite& site, const std::filesystem::path& checkpoints, const std::vector<Setting>& settings,
     const privacy::LotStageHook& on_stage, std::vector<float>& values) {
   const std::uint64_t first = site.trainer().steps_done();
-  if (site.model().phases.at(first).has_public_whitening())
-    HIPPOCRYPT_TRY_VOID(keep_whitening(checkpoints, site.model().whitening().matrix.values()));
+  if (site.model().phases.at(first).has_public_whitening()) {
+    Checkpoint whitening;
+    whitening.values.assign_range(site.model().whitening().matrix.values());
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(checkpoints / whitening_file, encode(whitening)));
+  }
   const RunConfig& run = site.config().run;
   return open(site,
               {checkpoints / step_journal_file, journal_identity(settings), first,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
 
@@ -27,10 +28,7 @@ Bytes head_of(const RoundState& state) {
   writer.write(state.rounds_sat_out);
   writer.write(std::uint64_t{state.local.size()});
   writer.append(state.local);
-  Bytes head = std::move(writer).take();
-  const Hash256 hash = sha256(head);
-  head.insert(head.end(), hash.begin(), hash.end());
-  return head;
+  return with_checksum(std::move(writer).take());
 }
 
 Result<RoundState> read_head(ByteReader& reader, const std::string& source) {

@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
 
@@ -29,19 +30,27 @@ Bytes head_of(const Hash256& run, std::uint64_t first_step) {
   writer.write(journal_version);
   writer.append(run);
   writer.write(first_step);
-  Bytes bytes = std::move(writer).take();
-  const Hash256 hash = sha256(bytes);
-  bytes.insert(bytes.end(), hash.begin(), hash.end());
-  return bytes;
+  return with_checksum(std::move(writer).take());
 }
 
-/// Of any version.
-bool is_head(ByteView bytes) {
-  const Hash256 hash = sha256(bytes.first(head_bytes));
-  std::uint32_t magic = 0;
-  std::memcpy(&magic, bytes.data(), 4);
-  return magic == journal_magic &&
-         std::equal(hash.begin(), hash.end(), bytes.end() - checksum_bytes);
+struct JournalHead {
+  std::uint32_t version = 0;
+  Hash256 run{}, checksum{};
+  std::uint64_t first_step = 0;
+};
+
+/// Reads a head of any version, and returns nothing if it is damaged.
+std::optional<JournalHead> read_journal_head(int file) {
+  Bytes bytes(head_bytes + checksum_bytes);
+  if (::pread(file, bytes.data(), bytes.size(), 0) != std::ssize(bytes) || !checked_content(bytes))
+    return std::nullopt;
+  ByteReader reader{bytes};
+  if (*reader.read<std::uint32_t>() != journal_magic) return std::nullopt;
+  JournalHead head{*reader.read<std::uint32_t>()};
+  std::ranges::copy(*reader.take(checksum_bytes), head.run.begin());
+  head.first_step = *reader.read<std::uint64_t>();
+  std::ranges::copy(*reader.take(checksum_bytes), head.checksum.begin());
+  return head;
 }
 
 Hash256 chained(const Hash256& before, ByteView record) {
@@ -137,26 +146,16 @@ Result<StepJournal> StepJournal::open(const std::filesystem::path& path, const H
       "; remove it to continue from the checkpoint, which wastes the steps after it";
   journal.file_ = std::make_unique<Descriptor>(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (journal.file_->get() < 0) return io_error(path);
-  Bytes head(head_bytes + checksum_bytes);
-  const auto got = ::pread(journal.file_->get(), head.data(), head.size(), 0);
-  std::uint64_t first_step = 0;
-  std::memcpy(&first_step, &head[head_bytes - 8], 8);
-  Hash256 owner{};
-  std::copy_n(head.begin() + 8, checksum_bytes, owner.begin());
-  if (got != static_cast<ssize_t>(head.size()) || !is_head(head)) {
-    return Error{Errc::tampered, path.string() + ": its header is damaged" + way_out};
-  }
-  std::uint32_t version = 0;
-  std::memcpy(&version, &head[4], 4);
-  HIPPOCRYPT_TRY_VOID(check_version(path.string(), version, journal_version));
-  if (owner != run)
+  const auto head = read_journal_head(journal.file_->get());
+  if (!head) return Error{Errc::tampered, path.string() + ": its header is damaged" + way_out};
+  HIPPOCRYPT_TRY_VOID(check_version(path.string(), head->version, journal_version));
+  if (head->run != run)
     return Error{Errc::mismatch, path.string() + ": it belongs to another run" + way_out};
-  if (first_step > steps_done) {
+  if (head->first_step > steps_done) {
     HIPPOCRYPT_TRY_VOID(journal.begin(steps_done));
     return journal;
   }
-  std::copy(head.end() - checksum_bytes, head.end(), journal.last_.begin());
-  JournalReader reader{journal.file_->get(), journal.last_};
+  JournalReader reader{journal.file_->get(), head->checksum};
   std::uint64_t next = steps_done;
   while (const auto record = reader.next()) {
     if (record->step != next) continue;  // a checkpoint holds it
@@ -173,12 +172,10 @@ Result<StepJournal> StepJournal::open(const std::filesystem::path& path, const H
 
 std::uint64_t StepJournal::steps_kept(const std::filesystem::path& path) {
   const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-  Bytes head(head_bytes + checksum_bytes);
-  const auto got = ::pread(file.get(), head.data(), head.size(), 0);
-  if (got != static_cast<ssize_t>(head.size()) || !is_head(head)) return 0;
-  std::uint64_t kept = 0;
-  std::memcpy(&kept, &head[head_bytes - 8], 8);
-  JournalReader reader{file.get(), sha256(ByteView{head}.first(head_bytes))};
+  const auto head = read_journal_head(file.get());
+  if (!head) return 0;
+  std::uint64_t kept = head->first_step;
+  JournalReader reader{file.get(), head->checksum};
   while (const auto record = reader.next()) kept = record->step + 1;
   return kept;
 }
