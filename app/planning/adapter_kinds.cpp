@@ -44,14 +44,15 @@ PlannedKind planned_kind(const RunPlan& plan, const federation::FederationConfig
   return {is_chosen, config.lora_steps(), is_chosen ? plan.run_seconds() : plan.seconds_of(config)};
 }
 
-}  // namespace
-
+/// Returns whether the run could have either kind. A start adapter decides the kind.
 bool has_both_kinds(const federation::FederationConfig& config) {
   return !config.uses_features() && type_of(config.task).has_answers && !config.dp_forward &&
          config.training.loss == federation::LossTokens::completion &&
          config.adapter.start.empty() && !config.evaluation.only &&
          !config.encryption.engine.is_external();
 }
+
+}  // namespace
 
 std::optional<federation::FederationConfig> other_adapter_kind(
     const federation::FederationConfig& own, Document settings,

@@ -14,9 +14,6 @@ namespace hippocrypt::app {
 
 struct RunPlan;
 
-/// Returns whether the run could have either kind. A start adapter decides the kind.
-bool has_both_kinds(const federation::FederationConfig& config);
-
 /// Reads the settings of `own` with the other kind, for forecasts only. It returns nothing if they
 /// do not allow that kind.
 std::optional<federation::FederationConfig> other_adapter_kind(

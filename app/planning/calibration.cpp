@@ -9,7 +9,6 @@
 #include <ctime>
 #include <limits>
 #include <memory>
-#include <numeric>
 #include <vector>
 
 #include "actors/in_process_model.hpp"
