@@ -170,20 +170,6 @@ TEST(ChatTest, RecognisesTheTemplatesOfOllama) {
   EXPECT_FALSE(detect_chat_style("{{ .System }}\nUSER: {{ .Prompt }}\nASSISTANT:").has_value());
 }
 
-TEST(ChatTest, FindsTheDefaultSystemMessageOfATemplate) {
-  const auto system_of = [](std::string_view text) {
-    return detect_chat_style(text)->default_system;
-  };
-  // With escapes, as in templates that are files of their own.
-  EXPECT_EQ(system_of(R"({{- '<|im_start|>system\n' + messages[0].content + '<|im_end|>\n' }})"
-                      R"({%- else %}{{- '<|im_start|>system\nYou\'re kind.<|im_end|>\n' }})"),
-            "You're kind.");
-  // With line breaks.
-  EXPECT_EQ(system_of("{{ '<|im_start|>system\nYou are kind.<|im_end|>\n' }}"), "You are kind.");
-  EXPECT_EQ(system_of("{{ '<|im_start|>' + message['role'] + '\n' }}"), "");
-  EXPECT_EQ(system_of("<|im_start|>system\\"), "");
-}
-
 TEST(ChatTest, NamesItsFormats) {
   for (const auto format :
        {ChatFormat::chatml, ChatFormat::llama3, ChatFormat::llama3_dated, ChatFormat::llama2,
