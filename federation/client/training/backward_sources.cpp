@@ -60,13 +60,11 @@ Result<Backward> encoder_backward(const LocalModel& local, const MicroBatch& bat
 /// The size of a micro-batch decides where its tape and gradients are kept, which changes no bit.
 class BackwardSource final : public MicroBatchSource {
  public:
-  using Pass = Result<Backward> (*)(const LocalModel&, const MicroBatch&, Phase, double clip,
-                                    const TapeSink*);
-  BackwardSource(LocalModel& local, Phase phase, Pass pass)
-      : MicroBatchSource{local, phase}, pass_{pass} {}
+  using MicroBatchSource::MicroBatchSource;
 
   Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
                                      ClippedSum& discarded) override {
+    HIPPOCRYPT_TRY_VOID(fill_inputs(batch));
     if (batch.tokens() > local().tokens_in_memory) {
       const auto file = SealedFile::temporary(local().spill_folder);
       auto losses = file ? add_by_layer(batch, file->get(), sum, discarded) : file.error();
@@ -89,6 +87,13 @@ class BackwardSource final : public MicroBatchSource {
   }
 
  private:
+  /// Continues cached inputs, or starts from DP-Forward's noisy embeddings or stored hidden states.
+  Status fill_inputs(MicroBatch& batch) {
+    if (local().input_cache) return local().input_cache->fill(batch);
+    const std::lock_guard guard{inputs_mutex_};
+    return local().replace_inputs(batch);
+  }
+
   Result<UnitLosses> add_by_layer(const MicroBatch& batch, SealedFile* file, ClippedSum& sum,
                                   ClippedSum& discarded) {
     const UnitSpans spans{batch.spans};
@@ -105,17 +110,14 @@ class BackwardSource final : public MicroBatchSource {
     return std::move(step.losses);
   }
 
-  Pass pass_;
+  decltype(&decoder_backward) pass_ = local().head ? encoder_backward : decoder_backward;
+  std::mutex inputs_mutex_;
 };
 
 }  // namespace
 
-std::unique_ptr<MicroBatchSource> decoder_source(LocalModel& local, Phase phase) {
-  return std::make_unique<BackwardSource>(local, phase, decoder_backward);
-}
-
-std::unique_ptr<MicroBatchSource> encoder_source(LocalModel& local, Phase phase) {
-  return std::make_unique<BackwardSource>(local, phase, encoder_backward);
+std::unique_ptr<GradientSource> backward_source(LocalModel& local, Phase phase) {
+  return std::make_unique<BackwardSource>(local, phase);
 }
 
 }  // namespace hippocrypt::federation

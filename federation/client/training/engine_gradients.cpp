@@ -123,12 +123,9 @@ class EngineEncoderSource final : public GradientSource {
 
 }  // namespace
 
-std::unique_ptr<GradientSource> engine_decoder_source(LocalModel& local, Phase phase) {
+std::unique_ptr<GradientSource> engine_source(LocalModel& local, Phase phase) {
+  if (local.head) return std::make_unique<EngineEncoderSource>(local, phase);
   return std::make_unique<EngineDecoderSource>(local, phase);
-}
-
-std::unique_ptr<GradientSource> engine_encoder_source(LocalModel& local, Phase phase) {
-  return std::make_unique<EngineEncoderSource>(local, phase);
 }
 
 Result<UnitLosses> add_engine_gradients(GradientEngine& engine, const model::LoraAdapter& adapter,

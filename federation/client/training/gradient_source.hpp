@@ -69,11 +69,9 @@ class MicroBatchSource : public GradientSource {
 Status add_in_parallel(std::size_t count, std::size_t threads, ClippedSum& sum,
                        const std::function<Status(std::size_t, std::size_t, ClippedSum&)>& work);
 
-/// These take the loss of a decoder's tokens or of an encoder's head back to LoRA.
-std::unique_ptr<MicroBatchSource> decoder_source(LocalModel& local, Phase phase);
-std::unique_ptr<MicroBatchSource> encoder_source(LocalModel& local, Phase phase);
-/// These do the same where the backend has an engine that holds the whole model.
-std::unique_ptr<GradientSource> engine_decoder_source(LocalModel& local, Phase phase);
-std::unique_ptr<GradientSource> engine_encoder_source(LocalModel& local, Phase phase);
+/// Takes the loss of a decoder's tokens or of an encoder's head back to LoRA.
+std::unique_ptr<GradientSource> backward_source(LocalModel& local, Phase phase);
+/// Does the same where the backend has an engine that holds the whole model.
+std::unique_ptr<GradientSource> engine_source(LocalModel& local, Phase phase);
 
 }  // namespace hippocrypt::federation

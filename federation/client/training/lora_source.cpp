@@ -9,28 +9,6 @@
 namespace hippocrypt::federation {
 namespace {
 
-/// Lets another source continue cached inputs, or start from DP-Forward's noisy embeddings or from
-/// stored hidden states.
-class ReplacedInputs final : public MicroBatchSource {
- public:
-  ReplacedInputs(LocalModel& local, Phase phase, std::unique_ptr<MicroBatchSource> inner)
-      : MicroBatchSource{local, phase}, inner_{std::move(inner)} {}
-
-  Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
-                                     ClippedSum& discarded) override {
-    if (local().input_cache) {
-      HIPPOCRYPT_TRY_VOID(local().input_cache->fill(batch));
-    } else if (local().inputs) {
-      const auto guard = lock();
-      HIPPOCRYPT_TRY_VOID(local().replace_inputs(batch));
-    }
-    return inner_->add_micro_batch(batch, sum, discarded);
-  }
-
- private:
-  std::unique_ptr<MicroBatchSource> inner_;
-};
-
 class LocalLora final : public LocalPart {
  public:
   using LocalPart::LocalPart;
@@ -53,11 +31,8 @@ class LocalLora final : public LocalPart {
   }
 
   std::unique_ptr<GradientSource> source(LocalModel& local, const Phase& phase) const override {
-    const bool is_encoder = local.head != nullptr;
-    if (local.backend.engine() != nullptr)
-      return is_encoder ? engine_encoder_source(local, phase) : engine_decoder_source(local, phase);
-    auto inner = is_encoder ? encoder_source(local, phase) : decoder_source(local, phase);
-    return std::make_unique<ReplacedInputs>(local, phase, std::move(inner));
+    const bool has_engine = local.backend.engine() != nullptr;
+    return has_engine ? engine_source(local, phase) : backward_source(local, phase);
   }
 
  private:

@@ -25,12 +25,8 @@ struct StoredRows {
   std::size_t further_values = 0;     ///< So many 16-bit values follow a row's hidden state.
   bool has_public_whitening = false;  ///< The file holds that matrix and its inverse.
 
-  /// Returns the 16-bit values of a row.
-  std::size_t width(const model::ModelConfig& shape) const {
-    return shape->hidden + further_values;
-  }
   std::uint64_t bytes(std::uint64_t rows, const model::ModelConfig& shape) const {
-    return rows * width(shape) * sizeof(std::uint16_t);
+    return rows * (shape->hidden + further_values) * sizeof(std::uint16_t);
   }
   /// Returns about the size of their file.
   std::uint64_t file_bytes(std::uint64_t rows, const model::ModelConfig& shape) const {
