@@ -105,9 +105,6 @@ Result<double> least_noise(const NoiseTarget& target, bool is_rounded,
 Result<double> search_noise(const NoiseTarget& target, Accountant accountant,
                             std::span<const SampledGaussian> spent, bool is_rounded) {
   HIPPOCRYPT_TRY_VOID(check_target(target));
-  if (accountant == Accountant::pld) {
-    HIPPOCRYPT_TRY_VOID(pld_epsilon({}, target.delta));
-  }
   RdpAccountant rdp;
   RunningLoss pld;
   for (const SampledGaussian& event : spent) {
@@ -119,7 +116,6 @@ Result<double> search_noise(const NoiseTarget& target, Accountant accountant,
     if (accountant != Accountant::rdp) {
       const Result<double> tight = pld.epsilon_with(event, 1, target.delta);
       if (tight.has_value()) return *tight;
-      if (accountant == Accountant::pld) return infinity;
     }
     // A copy, which forgets the curve of this noise again.
     return RdpAccountant{rdp}.epsilon_with(event, 1, target.delta).epsilon;

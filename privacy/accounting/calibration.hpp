@@ -20,14 +20,12 @@ struct NoiseTarget {
 /// Whose epsilon is held against the target.
 enum class Accountant {
   rdp,
-  pld,
   smaller,  ///< the PLD's where it can be computed, else the Renyi figure
 };
 
 /// The smallest noise multiplier, up to a relative 1e-7 and rounded towards more noise, with which
 /// the target's steps after everything in `spent` keep to its epsilon. Errors: out_of_range (a
-/// field of the target, or no noise is enough: `spent` alone is too much, or delta too small); for
-/// Accountant::pld also those of RunningLoss.
+/// field of the target, or no noise is enough: `spent` alone is too much, or delta too small).
 Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accountant,
                                     std::span<const SampledGaussian> spent = {});
 

@@ -30,24 +30,16 @@ double log_moment_excess(double loss, double order) {
   return std::log(0.5 * order * (order - 1.0) * loss * loss * series);
 }
 
+/// Returns the logarithm of P(z) over the density of N(0, sigma^2). That of Q(z) is its mirror
+/// image.
+double log_ratio_of_pair(double q, double sigma, double z) {
+  const double u = (2.0 * z - 1.0) / (2.0 * sigma * sigma);
+  if (u > 30.0) return std::log(q) + u + std::log1p((1.0 - q) / q * std::exp(-u));
+  const double excess = q * std::expm1(u);
+  return excess > -0.5 ? std::log1p(excess) : std::log((1.0 - q) + q * std::exp(u));
+}
+
 }  // namespace
-
-ReplacementLoss::ReplacementLoss(const SampledStep& step)
-    : q_{step.sampling_rate}, sigma_{step.noise_multiplier} {
-  HIPPOCRYPT_CHECK(q_ > 0.0 && q_ < 1.0 && sigma_ > 0.0);
-}
-
-double ReplacementLoss::log_ratio(double z) const {
-  const double u = (2.0 * z - 1.0) / (2.0 * sigma_ * sigma_);
-  if (u > 30.0) return std::log(q_) + u + std::log1p((1.0 - q_) / q_ * std::exp(-u));
-  const double excess = q_ * std::expm1(u);
-  return excess > -0.5 ? std::log1p(excess) : std::log((1.0 - q_) + q_ * std::exp(u));
-}
-
-double ReplacementLoss::log_density(double z) const {
-  const double t = z / sigma_;
-  return log_ratio(-z) - 0.5 * t * t - std::log(sigma_ * std::sqrt(2.0 * std::numbers::pi));
-}
 
 double rho_of_replacement(const SampledStep& step, double order) {
   const double q = step.sampling_rate;
@@ -58,15 +50,18 @@ double rho_of_replacement(const SampledStep& step, double order) {
     return log_of_sum(std::log1p(-q), std::log(q) + (order - 1.0) * unsampled) / (order - 1.0);
   }
   // The integrand is analytic within pi sigma^2 of the real axis, and peaks below z = 2 order - 1.
-  const ReplacementLoss curve{step};
+  HIPPOCRYPT_CHECK(q > 0.0 && q < 1.0);
   const double spacing = std::min(sigma, sigma * sigma) / 3.0;
   const double lowest = -1.0 - 12.0 * sigma;
   const auto points = static_cast<std::int64_t>((2.0 * order + 24.0 * sigma) / spacing) + 2;
   double log_excess = -infinity;
   for (std::int64_t i = 0; i < points; ++i) {
     const double z = lowest + static_cast<double>(i) * spacing;
-    log_excess =
-        log_of_sum(log_excess, curve.log_density(z) + log_moment_excess(curve.loss(z), order));
+    const double t = z / sigma, of_q = log_ratio_of_pair(q, sigma, -z);
+    const double log_density =
+        of_q - 0.5 * t * t - std::log(sigma * std::sqrt(2.0 * std::numbers::pi));
+    const double loss = log_ratio_of_pair(q, sigma, z) - of_q;
+    log_excess = log_of_sum(log_excess, log_density + log_moment_excess(loss, order));
   }
   return log_of_sum(0.0, log_excess + std::log(spacing)) / (order - 1.0);
 }

@@ -13,24 +13,6 @@
 
 namespace hippocrypt::privacy {
 
-/// The privacy loss L(z) = log(P(z) / Q(z)), which is odd and increasing.
-class ReplacementLoss {
- public:
-  /// Needs q in (0, 1) and sigma > 0.
-  explicit ReplacementLoss(const SampledStep& step);
-
-  double loss(double z) const { return log_ratio(z) - log_ratio(-z); }
-  /// Returns log Q(z).
-  double log_density(double z) const;
-
- private:
-  /// Returns the logarithm of P(z) over the density of N(0, sigma^2).
-  double log_ratio(double z) const;
-
-  double q_;
-  double sigma_;
-};
-
 /// Returns the Renyi divergence of that pair at `order` > 1, by the trapezoid rule. Below sigma =
 /// 0.1 it returns the upper bound that convexity gives. Needs q in (0, 1] and sigma > 0.
 double rho_of_replacement(const SampledStep& step, double order);
