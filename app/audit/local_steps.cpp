@@ -14,7 +14,6 @@ Result<LocalSteps> open_local_steps(const SiteAuditOptions& options, const OnNot
   config.training.hidden_states = federation::StateKeeping::recompute;
   federation::EncryptionConfig& encryption = config.encryption;
   if (encryption.uses_server()) encryption.oracle = federation::OracleKind::plain_int8;
-  encryption.blind_head = false;
   HIPPOCRYPT_TRY(auto bundle, federation::open_run_model(config, {.note = note, .is_stopped = [&] {
                                                                     return !stopped(options);
                                                                   }}));

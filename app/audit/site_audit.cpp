@@ -119,7 +119,6 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   federation::RunNotes notes{options.config};
   SiteAuditOptions local = options;
   local.config.encryption.oracle = federation::OracleKind::plain_fp32;
-  local.config.encryption.blind_head = false;
   HIPPOCRYPT_TRY(auto opened, open(options, local.config.encryption, &notes));
   const auto& config = options.config;
   const model::ModelConfig model_config = opened.bundle.model.config;

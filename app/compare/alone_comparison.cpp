@@ -34,7 +34,6 @@ Result<AdapterFolders> train_each_alone(const federation::FederationConfig& conf
                                         const RunOptions& options, ProgressListener& progress) {
   RunRequest request{.config = config, .notes = {.read = read}};
   request.config.encryption.oracle = federation::OracleKind::plain_int8;
-  request.config.encryption.blind_head = false;
   if (config.training.cache.empty()) {
     request.config.training.cache =
         (run_folder / "..").lexically_normal() / federation::hidden_states_folder;

@@ -61,8 +61,8 @@ void send_notes_once(DraftOptions& options, const Dialogue& user) {
     return;
   for (const std::string& setting : options.settings) {
     for (const char* key : {"adapter.blocks", "adapter.start", "training.hidden_states", "engine.",
-                            "privacy.dp_forward", "encryption.blind_head", "encryption.oracle",
-                            "encryption.backend", "encryption.local_layers"}) {
+                            "privacy.dp_forward", "encryption.oracle", "encryption.backend",
+                            "encryption.local_layers"}) {
       if (setting.starts_with(key)) return;
     }
   }

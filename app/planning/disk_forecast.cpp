@@ -30,7 +30,7 @@ std::uint64_t model_disk_bytes(const federation::FederationConfig& config,
   if (encryption.engine.is_external()) return bytes;
   if (!encryption.uses_server())
     return bytes + (federation::packs_model(encryption) ? model::packed_model_bytes(shape) : 0);
-  bytes += counts.total() + counts.client() * sizeof(float);
+  bytes += counts.frozen + counts.client() * sizeof(float);
   const auto verdict = forecast_verdict(config);
   const bool has_verdict =
       verdict ? verdict->obstacle.empty()

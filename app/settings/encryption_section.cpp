@@ -17,12 +17,6 @@ Result<federation::EncryptionConfig> read_encryption(const Document& document) {
   if (config.checks_scale() && config.pad_mib > 0) {
     reader.complain("pad_mib", "must be 0 with scale = \"checked\"");
   }
-  if (config.oracle == federation::OracleKind::automatic && config.blind_head) {
-    reader.complain("blind_head", "must be false with backend = \"auto\"");
-  }
-  if (config.local_layers > 0 && config.blind_head) {
-    reader.complain("blind_head", "must be false with local_layers");
-  }
   if (!config.wire().is_known()) {
     reader.complain("upload_bits", "must be at least 4 more than download_bits");
   }

@@ -114,7 +114,6 @@ Status derive_scoring(const Document& document, federation::FederationConfig& co
   // Scoring is local, so nothing is prepared for training and no blind server is needed.
   config.training.hidden_states = federation::StateKeeping::recompute;
   config.dp_forward.reset();
-  config.encryption.blind_head = false;
   if (config.encryption.uses_server())
     config.encryption.oracle = federation::OracleKind::plain_int8;
   return {};

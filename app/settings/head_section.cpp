@@ -64,8 +64,7 @@ Status check_head(const Document& document, const federation::FederationConfig& 
         {"training.hidden_states", config.training.hidden_states == federation::StateKeeping::keep},
         {"training.max_hospital_tokens", config.training.max_hospital_tokens > 0},
         {"encryption.local_layers", config.encryption.local_layers > 0},
-        {"encryption.two_trips", config.encryption.two_trips},
-        {"encryption.blind_head", config.encryption.blind_head}}) {
+        {"encryption.two_trips", config.encryption.two_trips}}) {
     if (!is_used) continue;
     return document.problem(
         key, "cannot be used with an encoder; leave it out, or set model.path to a decoder");

@@ -37,8 +37,7 @@ const char* obstacle_to_output(const FederationConfig& config) {
         {"adapter.mode", config.adapter.mode == federation::AdapterMode::fed_sb},
         {"privacy.dp_forward", config.dp_forward.has_value()},
         {"training.hidden_states", config.training.hidden_states == federation::StateKeeping::keep},
-        {"encryption.two_trips", config.encryption.two_trips},
-        {"encryption.blind_head", config.encryption.blind_head}}) {
+        {"encryption.two_trips", config.encryption.two_trips}}) {
     if (is_used) return key;
   }
   return nullptr;

@@ -315,9 +315,8 @@ Result<toml::table> invited_settings(const Invitation& invitation) {
   return settings;
 }
 
-Result<std::string> study_model_fingerprint(federation::FederationConfig config) {
-  config.encryption.blind_head = true;
-  HIPPOCRYPT_TRY(const Hash256 hash, own_fingerprint(config));
+Result<std::string> study_model_fingerprint(const federation::FederationConfig& config) {
+  HIPPOCRYPT_TRY(const Hash256 hash, own_fingerprint(config, /*with_head=*/true));
   return to_hex(hash);
 }
 

@@ -81,6 +81,6 @@ bool asks_for_shared_noise(const toml::table& settings);
 Result<toml::table> invited_settings(const Invitation& invitation);
 
 /// Hashes the model's frozen matrices and its head. Errors: those of the model's files.
-Result<std::string> study_model_fingerprint(federation::FederationConfig config);
+Result<std::string> study_model_fingerprint(const federation::FederationConfig& config);
 
 }  // namespace hippocrypt::app

@@ -42,8 +42,6 @@ void add_model_flags(CLI::App& command, ModelOptions& flags) {
   add_precision(command, flags.precision);
   add_choice(command, "--params", flags.params, "Parameter set of the encrypted backend",
              {"rlwe2048", "rlwe1024"});
-  command.add_flag("--blind-head", flags.blind_head,
-                   "Let the backend compute the output head too: less local work, more traffic");
   command.add_option("--hint-cache", flags.hint_cache,
                      "Folder that caches the encrypted backend's hints (precomputed decryption "
                      "data) between runs; default: the user's cache");

@@ -17,7 +17,7 @@ inline constexpr const char* base_model_help =
 inline constexpr const char* adapter_help =
     "Folder of a LoRA adapter, or a run's name or checkpoint";
 
-/// --model, --site, --adapter, --run, --backend, --params, --blind-head, --hint-cache, --pad-mib,
+/// --model, --site, --adapter, --run, --backend, --params, --hint-cache, --pad-mib,
 /// --threads. None is required: opening the model finds the base model of a run or an adapter.
 void add_model_flags(CLI::App& command, ModelOptions& flags);
 

@@ -12,10 +12,10 @@ constexpr std::array leading_flags{"--run",      "--notes",    "--data",       "
                                    "--practice", "--internal", "--aggregator", "--accuracy",
                                    "--terms",    "--output",   "--keep"};
 
-constexpr std::array trailing_flags{"--site",           "--backend",    "--engine",  "--device",
-                                    "--precision",      "--threads",    "--batch",   "--params",
-                                    "--blind-head",     "--hint-cache", "--pad-mib", "--cache-mib",
-                                    "--record-request", "--help-all",   "--help"};
+constexpr std::array trailing_flags{"--site",       "--backend", "--engine",    "--device",
+                                    "--precision",  "--threads", "--batch",     "--params",
+                                    "--hint-cache", "--pad-mib", "--cache-mib", "--record-request",
+                                    "--help-all",   "--help"};
 
 std::size_t help_rank(const CLI::Option* option) {
   constexpr std::size_t middle = leading_flags.size();

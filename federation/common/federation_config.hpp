@@ -182,7 +182,6 @@ struct EncryptionConfig {
   /// Input channels of a matrix whose rounding to int8 the hospital makes up for.
   std::uint32_t exact_channels = 32;
   std::uint32_t pad_mib = 0;   ///< MiB of pads that a hospital makes ahead
-  bool blind_head = false;     ///< the server multiplies by the output head too
   bool insecure_test = false;  ///< accept parameters that protect nothing
   std::uint32_t backward_upload_bits = 0, backward_download_bits = 0;  ///< 0: as forward
   ScaleKind scale = ScaleKind::guaranteed;
@@ -204,7 +203,6 @@ struct EncryptionConfig {
   }
   /// Only plain-fp32, the reference, keeps every bit of the head's products.
   model::HeadPlace head_place() const {
-    if (blind_head) return model::HeadPlace::blind;
     return oracle == OracleKind::plain_fp32 ? model::HeadPlace::local : model::HeadPlace::rounded;
   }
   bool is_automatic() const { return oracle == OracleKind::automatic && !engine.is_external(); }

@@ -79,6 +79,8 @@ SettingList training_settings(const FederationConfig& config, Use use) {
   }
   if (config.dp_forward) list.add("privacy.dp_forward", *config.dp_forward);
   list.add("encryption", config.encryption);
+  // Checkpoints and the fingerprints that hospitals have accepted hold this row in this place.
+  if (use == Use::result) list.found.push_back({"encryption.blind_head", "false"});
   return list;
 }
 

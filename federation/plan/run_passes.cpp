@@ -37,8 +37,7 @@ RunPasses run_passes(const FederationConfig& config, const model::ModelConfig& s
                                .end = end,
                                .tokens = feature_pass_tokens(config),
                                .count = feature_passes(config),
-                               .holds_notes = true,
-                               .has_head = !stage.skips_inputs});
+                               .holds_notes = true});
   }
   if (config.encryption.checks_scale()) {
     out.preparation.push_back({.end = end,

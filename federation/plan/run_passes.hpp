@@ -16,9 +16,8 @@ struct ModelPass {
   bool with_backward = false;
   std::uint64_t count = 1;
   bool holds_notes = false;  ///< Its size is then a public bound, which only a blind server gets.
-  bool is_padded = true;     ///< or else it sends only its tokens: no full tiles and no head
+  bool is_padded = true;     ///< or else it sends only its tokens, and no full tiles
   bool has_retries = true;
-  bool has_head = true;
 };
 
 struct RunPasses {

@@ -21,10 +21,10 @@ namespace {
 
 using protocol::Direction;
 
-/// The stacked matrices in the setup's order, the head last where it is offered.
-std::vector<protocol::SiteEntry> sites_of(const model::ModelConfig& config, bool with_head) {
+/// The stacked matrices in the setup's order.
+std::vector<protocol::SiteEntry> sites_of(const model::ModelConfig& config) {
   std::vector<protocol::SiteEntry> sites;
-  for (const auto [block, group] : model::linear_sites(0, config->blocks, {.head = with_head})) {
+  for (const auto [block, group] : model::linear_sites(0, config->blocks)) {
     protocol::SiteEntry site;
     site.block = block;
     site.group = static_cast<std::uint8_t>(group);
@@ -38,8 +38,7 @@ std::vector<protocol::SiteEntry> sites_of(const model::ModelConfig& config, bool
 Status check_limits(const std::vector<protocol::SiteEntry>& sites) {
   bool fits = sites.size() <= protocol::max_sites;
   for (const auto& site : sites) {
-    fits = fits && site.in <= protocol::max_features &&
-           site.out <= (site.is_head() ? protocol::max_head_rows : protocol::max_features);
+    fits = fits && site.in <= protocol::max_features && site.out <= protocol::max_features;
   }
   if (fits) return {};
   return Error{Errc::limit_exceeded,
@@ -63,7 +62,7 @@ class HintTraffic {
         const auto& hints =
             direction == Direction::forward ? site.forward_hints : site.backward_hints;
         const bool is_wanted = needed.has(sites[i].block, sites[i].group, direction) &&
-                               needed.is_stored(sites[i].block, sites[i].is_head());
+                               needed.is_stored(sites[i].block);
         products_.push_back({hints.size_bytes, is_wanted && limit.keeps(hints.size_bytes)});
         if (products_.back().is_kept) kept_bytes_ += hints.size_bytes;
       }
@@ -152,9 +151,6 @@ class PassCounter {
         add_call(i, Direction::backward, route, out);
       }
     }
-    if (sites_.back().is_head() && route.end == blocks_ && route.is_padded && route.has_head) {
-      add_call(sites_.size() - 1, Direction::forward, route, out);
-    }
     return out;
   }
 
@@ -181,7 +177,7 @@ class PassCounter {
                                                    shape.wire.download_bits);
     std::vector<std::size_t> tiles((route.tokens + width - 1) / width, width);
     if (!route.is_padded) tiles.back() -= tiles.size() * width - route.tokens;
-    const bool retries = encryption_.checks_scale() && route.has_retries && !site.is_head();
+    const bool retries = encryption_.checks_scale() && route.has_retries;
     if (retries) {
       const std::size_t tokens = protocol::retry_tokens(route.tokens);
       tiles.insert(tiles.end(), (tokens + width - 1) / width, std::min(tokens, width));
@@ -238,7 +234,7 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   ServerTraffic out;
   if (!encryption.uses_server()) return out;
   HIPPOCRYPT_TRY(const auto params, params_of(encryption));
-  const auto sites = sites_of(model_config, encryption.blind_head);
+  const auto sites = sites_of(model_config);
   HIPPOCRYPT_TRY_VOID(check_limits(sites));
   const HintTraffic hints{sites, params, storage.limit_bytes,
                           needed_at_site(config, model_config, storage)};

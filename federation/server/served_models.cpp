@@ -21,8 +21,7 @@ Result<protocol::ModelTable::Entry> serve_model(const FederationConfig& config,
   start.needed.first_backward =
       wanted.knows_run ? needed_for_training(config, shape->blocks).first_backward : UINT32_MAX;
   HIPPOCRYPT_TRY_VOID(check_server_disk(encryption, config.server, shape, start));
-  const model::OfferedSites offered{encryption.two_trips && range.count() == shape->blocks,
-                                    encryption.blind_head};
+  const model::OfferedSites offered{encryption.two_trips && range.count() == shape->blocks};
   HIPPOCRYPT_TRY(const model::FrozenWeights weights,
                  model::open_frozen_weights(wanted.spec, shape, {offered, 0, start.observer}));
   HIPPOCRYPT_TRY(ProductServer server,

@@ -42,8 +42,6 @@ struct ModelOptions {
   /// Folder that caches an encrypted backend's hints (precomputed decryption data); empty: the
   /// user's cache, or for a very small model none.
   std::string hint_cache = {};
-  /// Whether the backend also computes the output head.
-  bool blind_head = false;
   /// Memory for encryption randomness that is computed in advance, in MiB.
   std::uint32_t pad_mib = 0;
   /// File that receives the first request to the blind server, as it was sent; empty: none.

@@ -171,8 +171,8 @@ void add_other_parts(const ModelLiteral& literal, Sha256& hash) {
 }  // namespace
 
 const char* to_string(LinearGroup group) {
-  constexpr std::array names{"qkv",  "attention_out", "gate_up", "down",
-                             "head", "out_gate_up",   "down_qkv"};
+  constexpr std::array names{"qkv", "attention_out", "gate_up", "down",
+                             "",    "out_gate_up",   "down_qkv"};
   return names.at(static_cast<std::size_t>(group));
 }
 
@@ -190,7 +190,6 @@ std::vector<LinearSite> linear_sites(std::size_t first_block, std::size_t blocks
     sites.push_back({block, LinearGroup::out_gate_up});
     if (block + 1 < end) sites.push_back({block, LinearGroup::down_qkv});
   }
-  if (offered.head) sites.push_back(head_site);
   return sites;
 }
 
@@ -267,8 +266,6 @@ std::size_t ModelConfig::out_features(LinearGroup group) const {
     case LinearGroup::gate_up:
     case LinearGroup::out_gate_up:
       return literal_.gated_ffn ? 2 * literal_.ffn : literal_.ffn;
-    case LinearGroup::head:
-      return literal_.vocab;
   }
   check_failed(__FILE__, __LINE__, "linear group");
 }
@@ -277,7 +274,6 @@ std::size_t ModelConfig::in_features(LinearGroup group) const {
   switch (group) {
     case LinearGroup::qkv:
     case LinearGroup::gate_up:
-    case LinearGroup::head:
       return literal_.hidden;
     case LinearGroup::attention_out:
     case LinearGroup::out_gate_up:

@@ -11,8 +11,7 @@
 namespace hippocrypt::model {
 
 FrozenWeights FrozenWeights::of(const ModelConfig& config, BaseWeights base) {
-  FrozenWeights frozen{
-      model_fingerprint(config, base), {!base.composed.empty(), base.head.size() != 0}, {}};
+  FrozenWeights frozen{model_fingerprint(config, base), {!base.composed.empty()}, {}};
   frozen.read = [blocks = config->blocks, kept = std::make_shared<const BaseWeights>(std::move(
                                               base))](LinearSite site) -> Result<QuantizedView> {
     if (kept->blocks.size() != blocks) {
@@ -28,7 +27,7 @@ FrozenWeights FrozenWeights::of(const ModelConfig& config, BaseWeights base) {
 
 LargestNorms largest_norms(const QuantizedView& matrix) {
   constexpr std::size_t most_terms = std::size_t{1} << 18;  // 2^18·127² < 2^32
-  // The sums of longer columns may wrap; only a head has them, and it has no backward product.
+  // The sums of longer columns would wrap, but no blind server takes such a matrix.
   std::vector<std::uint32_t> column_squares(matrix.cols), column_sums(matrix.cols);
   std::uint64_t most_squares = 0, most_sum = 0;
   for (std::size_t r = 0; r < matrix.rows; ++r) {

@@ -17,22 +17,20 @@ class GradientEngine;
 namespace hippocrypt::model {
 
 /// The frozen matrices of a block that share an input are one group, stacked by rows in this order:
-/// qkv = [q; k; v], attention_out = [o], gate_up = [gate; up], down = [down]. The output head
-/// (vocab, hidden) belongs to no block: it is asked for as head_site, of oracles that offer it.
+/// qkv = [q; k; v], attention_out = [o], gate_up = [gate; up], down = [down].
+/// The blind server's protocol uses these numbers.
 enum class LinearGroup : std::uint8_t {
   qkv = 0,
   attention_out = 1,
   gate_up = 2,
   down = 3,
-  head = 4,
   out_gate_up = 5,  ///< composed of o and gate_up (two_trips.hpp)
   down_qkv = 6      ///< composed of down and the next block's qkv
 };
 /// The groups of a block.
 inline constexpr std::size_t linear_group_count = 4;
-/// Only these have a backward product at a blind server.
-constexpr bool is_of_block(LinearGroup group) { return group < LinearGroup::head; }
-constexpr bool is_composed(LinearGroup group) { return group > LinearGroup::head; }
+/// These have no backward product.
+constexpr bool is_composed(LinearGroup group) { return group > LinearGroup::down; }
 
 const char* to_string(LinearGroup group);
 
@@ -43,13 +41,11 @@ struct LinearSite {
   friend bool operator==(const LinearSite&, const LinearSite&) = default;
 };
 
-inline constexpr LinearSite head_site{0, LinearGroup::head};
-
 /// What an oracle may offer besides the matrices of its blocks.
 struct OfferedSites {
-  bool composed = false, head = false;
+  bool composed = false;
 };
-/// The order of setup tables and check keys: the blocks' matrices, the composed ones, the head.
+/// The order of setup tables and check keys: the blocks' matrices, then the composed ones.
 std::vector<LinearSite> linear_sites(std::size_t first_block, std::size_t blocks,
                                      OfferedSites offered = {});
 
@@ -59,8 +55,7 @@ class LinearOracleT {
  public:
   virtual ~LinearOracleT() = default;
   /// Y = W·X. x (in, tokens) → (out, tokens). Errors: not_finite (outside run_whole()),
-  /// unavailable, deadline, malformed, mismatch, cancelled, unsupported (the head, where it is not
-  /// offered).
+  /// unavailable, deadline, malformed, mismatch, cancelled.
   virtual Result<MatrixT<T>> forward(LinearSite site, ConstMatrixViewT<T> x) = 0;
   /// dX = Wᵀ·dY. dy (out, tokens) → (in, tokens). The same errors.
   virtual Result<MatrixT<T>> backward(LinearSite site, ConstMatrixViewT<T> dy) = 0;
@@ -89,21 +84,6 @@ class LinearOracleT {
                                                ConstMatrixViewT<T> /*x*/,
                                                const PartSinkT<T>& /*finish*/) {
     return Error{Errc::unsupported, "this backend returns only whole products"};
-  }
-
-  /// Takes columns [begin, begin + y.cols()) of a product; an error ends the product with it.
-  using ColumnSink = std::function<Status(std::size_t begin, ConstMatrixViewT<T> y)>;
-  /// forward() for answers too large to be kept whole: block after block of columns, from the
-  /// first to the last. An oracle whose traffic must not depend on the number of tokens overrides
-  /// this and sends what one forward() of them sends. Errors: those of forward() and of `sink`.
-  virtual Status forward_blocks(LinearSite site, ConstMatrixViewT<T> x, const ColumnSink& sink) {
-    constexpr std::size_t width = 512;
-    for (std::size_t begin = 0; begin < x.cols(); begin += width) {
-      HIPPOCRYPT_TRY(const MatrixT<T> y,
-                     forward(site, x.columns(begin, std::min(width, x.cols() - begin))));
-      HIPPOCRYPT_TRY_VOID(sink(begin, y));
-    }
-    return Ok{};
   }
 
   /// Runs work whose products belong together, such as the micro-batches of a step. Within it, a

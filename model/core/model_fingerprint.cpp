@@ -43,13 +43,12 @@ void ModelFingerprint::add(const BlockWeights& block) {
 }
 
 Hash256 ModelFingerprint::finish(const Matrix& head) {
-  // Without a head, the fingerprint is what it was before heads could be offered.
   if (head.size() != 0) add_matrix(hash_, head);
   return hash_.so_far();
 }
 
 Hash256 model_fingerprint(const ModelConfig& config, const BaseWeights& base) {
-  return fingerprint_of(config, base, base.head);
+  return fingerprint_of(config, base, {});
 }
 
 Hash256 model_fingerprint(const Model& model, bool with_head) {

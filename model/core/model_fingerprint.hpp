@@ -24,7 +24,7 @@ class ModelFingerprint {
 
 /// The same of weights that are there.
 Hash256 model_fingerprint(const ModelConfig& config, const BaseWeights& base);
-/// What it is once the head is offered, or no longer: whatever `model` offers now.
+/// A study names its model with the output head, and a blind server without.
 Hash256 model_fingerprint(const Model& model, bool with_head);
 
 /// Names all weights that decide a training run. `frozen` is their model_fingerprint().

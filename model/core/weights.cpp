@@ -107,8 +107,6 @@ ParameterCounts parameter_counts(const ModelConfig& config) {
   return out;
 }
 
-void offer_head(Model& model) { model.base.head = model.client.output_head(); }
-
 Result<QuantizedMatrix> quantize_rows(ConstMatrixView weights) {
   if (!all_finite(weights)) {
     return Error{Errc::not_finite, "a weight matrix with NaN or infinity cannot be quantized"};
@@ -184,10 +182,6 @@ Status check_weights(const Model& model) {
       if (size == 0) continue;
       HIPPOCRYPT_TRY_VOID(check_vector(to_string(vector), client.of(vector)[b], size));
     }
-  }
-  if (model.base.head.size() != 0) {
-    HIPPOCRYPT_TRY_VOID(
-        check_matrix("the offered head", model.base.head, config->vocab, config->hidden));
   }
   for (const ModelVector vector : model_vectors) {
     HIPPOCRYPT_TRY_VOID(

@@ -22,12 +22,10 @@ namespace hippocrypt::model {
 template <class T>
 struct BaseWeightsT {
   std::vector<std::array<MatrixT<T>, linear_group_count>> blocks;
-  MatrixT<T> head;  ///< (vocab, hidden) where oracles are to offer it (offer_head()), else empty
   /// out_gate_up and down_qkv of each block after offer_composed(), else empty.
   std::vector<std::array<MatrixT<T>, 2>> composed = {};
 
   const MatrixT<T>& at(LinearSite site) const {
-    if (site.group == LinearGroup::head) return head;
     if (is_composed(site.group))
       return composed.at(site.block)[site.group == LinearGroup::down_qkv];
     return blocks.at(site.block)[static_cast<std::size_t>(site.group)];
@@ -179,9 +177,6 @@ struct Model {
   BaseWeights base;
   ClientWeights client;
 };
-
-/// Copies the output head to the base weights, so that an oracle made of them offers it.
-void offer_head(Model& model);
 
 /// int8 weights: W[r][c] ≈ row_scale[r]·values[r·cols + c], values in [-127, 127].
 struct QuantizedMatrix {

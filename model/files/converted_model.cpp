@@ -35,7 +35,6 @@ std::vector<LinearSite> stored_sites(const ModelConfig& config, bool composed) {
   for (std::uint32_t block = 0; block < config->blocks; ++block) {
     for (const LinearSite site : sites_after(block, composed)) sites.push_back(site);
   }
-  sites.push_back(head_site);
   return sites;
 }
 
@@ -74,7 +73,6 @@ Status write_int8_model(const ModelConfig& config, bool composed, const LayerRea
     return {};
   };
   HIPPOCRYPT_TRY(const Model* const rest, read(sink));
-  HIPPOCRYPT_TRY_VOID(write_int8(rest->client.output_head(), write));
   HIPPOCRYPT_TRY_VOID(write(hash.finish({})));
   return write(hash.finish(rest->client.output_head()));
 }
@@ -107,7 +105,7 @@ FrozenWeights view_int8_model(const ModelConfig& config, OfferedSites offered,
     }
     return Error{Errc::mismatch, "the model was converted without this matrix"};
   };
-  return {hash_before_end(*bytes, offered.head ? 0 : 1), offered, read};
+  return {hash_before_end(*bytes, 1), offered, read};
 }
 
 std::size_t residual_channels(const ModelConfig& config, LinearGroup group, std::size_t asked) {
@@ -156,7 +154,7 @@ class Converter {
     const auto write = [&](const ByteSink& to) {
       return write_int8_model(config_, composed, read_for_both, to);
     };
-    return open({{int8_magic, 1},
+    return open({{int8_magic, 2},
                  composed ? "-composed.int8" : ".int8",
                  {},
                  int8_model_bytes(config_, composed),

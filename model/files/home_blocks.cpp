@@ -93,7 +93,7 @@ Result<std::shared_ptr<const Int8Weights>> read_home_blocks(const ModelConfig& c
                                                             const FrozenWeights& frozen,
                                                             std::size_t count) {
   HIPPOCRYPT_TRY_VOID(check_room_for("the local layers", count * int8_block_bytes(config)));
-  Int8Weights out{Int8Weights::Blocks(config->blocks), {}};
+  Int8Weights out{Int8Weights::Blocks(config->blocks)};
   for (std::size_t b = config->blocks - count; b < config->blocks; ++b) {
     HIPPOCRYPT_TRY(out.blocks[b], read_int8_block(frozen, b));
   }
@@ -124,7 +124,7 @@ Result<std::shared_ptr<const Int8Weights>> load_home_blocks(const std::filesyste
   const auto header = in.read_list<std::uint32_t>(home_blocks_header.size());
   if (!header || header->front() != home_blocks_header[0]) return damaged;
   HIPPOCRYPT_TRY_VOID(check_version(path, header->back(), home_blocks_header[1]));
-  Int8Weights out{Int8Weights::Blocks(config->blocks), {}};
+  Int8Weights out{Int8Weights::Blocks(config->blocks)};
   for (std::size_t b = config->blocks; b-- > config->blocks - count;) {
     auto block = view_int8_block(in, file, config);
     const auto checksum = in.take(sizeof(Hash256));

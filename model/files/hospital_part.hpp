@@ -20,7 +20,7 @@ struct HospitalPart {
   std::size_t exact_channels = 0;  ///< what find_channel_residuals was asked for
   ChannelResiduals residuals;      ///< empty where that is 0
   /// Of the weights that they were taken from (model_fingerprint): the server's must be
-  /// the same. With the output head among the base weights it is another.
+  /// the same. A study names them together with the output head.
   Hash256 weights{}, weights_with_head{};
 };
 

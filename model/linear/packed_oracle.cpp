@@ -7,7 +7,7 @@ namespace hippocrypt::model {
 Result<Matrix> PackedOracle::multiply_in_parts(bool is_backward, LinearSite site, ConstMatrixView x,
                                                const PartSinkT<float>& finish) {
   const Transpose transpose = is_backward ? Transpose::yes : Transpose::no;
-  if (!is_of_block(site.group)) {
+  if (is_composed(site.group)) {
     return Error{Errc::unsupported, "packed weights offer only the matrices of the layers"};
   }
   const std::size_t layer = site.block - weights_->first_block;

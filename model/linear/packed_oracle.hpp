@@ -15,7 +15,7 @@ inline bool packs_local_layers(const ModelConfig& config) {
 }
 
 /// A token's result depends neither on the other tokens nor on the number of threads. Errors:
-/// not_finite, unsupported (the head and composed matrices, which it does not offer).
+/// not_finite, unsupported (composed matrices, which it does not offer).
 class PackedOracle final : public LinearOracle {
  public:
   PackedOracle(std::shared_ptr<const PackedWeights> weights, std::size_t threads)

@@ -12,19 +12,6 @@
 namespace hippocrypt::model {
 namespace {
 
-/// Errors: not_finite; unsupported (a head that is not there).
-template <class T>
-Status check_call(LinearSite site, Transpose transpose, bool offered, ConstMatrixViewT<T> x,
-                  bool tolerant) {
-  if (!offered) {
-    return Error{
-        Errc::unsupported,
-        "this backend does not offer the output head; give it weights that include the head"};
-  }
-  if (!tolerant && !all_finite(x)) return not_finite_input(site, transpose);
-  return {};
-}
-
 /// Calls body(first row, x, y) for the pieces of a product with `rows` outputs, and returns it. The
 /// pieces have a fixed size, on which the sums of double precision depend.
 template <class T, class Body>
@@ -46,7 +33,7 @@ MatrixT<T> product_in_pieces(std::size_t rows, ConstMatrixViewT<T> x, std::size_
 template <class T>
 Result<MatrixT<T>> multiply_exact(LinearSite site, Transpose transpose, ConstMatrixViewT<T> w,
                                   ConstMatrixViewT<T> input, std::size_t threads, bool tolerant) {
-  HIPPOCRYPT_TRY_VOID(check_call<T>(site, transpose, w.rows() != 0, input, tolerant));
+  if (!tolerant && !all_finite(input)) return not_finite_input(site, transpose);
   const bool is_forward = transpose == Transpose::no;
   const auto multiply = [&](std::size_t row, ConstMatrixViewT<T> x, MatrixViewT<T> y) {
     gemm<T>(transpose, is_forward ? w.row_block(row, y.rows()) : w.columns(row, y.rows()),
@@ -70,7 +57,7 @@ Matrix dequantize(const QuantizedView& w, std::size_t row, std::size_t rows, std
 
 Result<Matrix> multiply_quantized(LinearSite site, Transpose transpose, const QuantizedView& w,
                                   ConstMatrixView input, std::size_t threads, bool tolerant) {
-  HIPPOCRYPT_TRY_VOID(check_call<float>(site, transpose, w.rows != 0, input, tolerant));
+  if (!tolerant && !all_finite(input)) return not_finite_input(site, transpose);
   const bool is_forward = transpose == Transpose::no;
   const auto multiply = [&](std::size_t row, ConstMatrixView x, MatrixView y) {
     const Matrix wide = is_forward ? dequantize(w, row, y.rows(), 0, w.cols)
@@ -119,8 +106,6 @@ Result<std::shared_ptr<const Int8Weights>> quantize_base(const BaseWeights& weig
       out->blocks[b][g] = QuantizedView::of(std::move(matrix));
     }
   }
-  HIPPOCRYPT_TRY(auto head, quantize_rows(weights.head));
-  out->head = QuantizedView::of(std::move(head));
   return std::shared_ptr<const Int8Weights>{std::move(out)};
 }
 
@@ -135,7 +120,6 @@ Result<PlainInt8Oracle> PlainInt8Oracle::create(const BaseWeights& weights, std:
 }
 
 const QuantizedView& PlainInt8Oracle::at(LinearSite site) const {
-  if (site.group == LinearGroup::head) return weights_->head;
   return weights_->blocks.at(site.block)[static_cast<std::size_t>(site.group)];
 }
 

@@ -20,8 +20,8 @@ namespace hippocrypt::model {
 /// Returns the error of a local product whose input has NaN or infinity.
 Error not_finite_input(LinearSite site, Transpose transpose);
 
-/// Exact weights, the head's too if they are there. Errors: not_finite (an input with NaN or
-/// infinity, outside run_whole()), unsupported (the head, where it is not offered).
+/// Exact weights. Errors: not_finite (an input with NaN or
+/// infinity, outside run_whole()).
 template <class T>
 class PlainFp32OracleT final : public LinearOracleT<T> {
  public:
@@ -45,10 +45,9 @@ extern template class PlainFp32OracleT<std::complex<double>>;
 struct Int8Weights {
   using Blocks = std::vector<std::array<QuantizedView, linear_group_count>>;
   Blocks blocks;
-  QuantizedView head;  ///< no rows: not offered
 };
 
-/// Quantizes every matrix, the head too if it is there. Errors: not_finite.
+/// Quantizes every matrix. Errors: not_finite.
 Result<std::shared_ptr<const Int8Weights>> quantize_base(const BaseWeights& weights);
 
 /// int8 weights with one scale a row, float activations; what the encrypted product computes,

@@ -66,16 +66,6 @@ LinearOracle::PendingProduct ResidualOracle::start_forward(LinearSite site, Matr
   };
 }
 
-Status ResidualOracle::forward_blocks(LinearSite site, ConstMatrixView x, const ColumnSink& sink) {
-  const ChannelResidual* const residual = residual_of(site);
-  if (residual == nullptr) return rounded_.forward_blocks(site, x, sink);
-  return rounded_.forward_blocks(site, x, [&](std::size_t begin, ConstMatrixView y) -> Status {
-    Matrix corrected = dense_copy(y);
-    add(residual->values, exact_rows(*residual, x.columns(begin, y.cols())), corrected.view());
-    return sink(begin, corrected);
-  });
-}
-
 Result<Matrix> ResidualOracle::backward(LinearSite site, ConstMatrixView dy) {
   HIPPOCRYPT_TRY(Matrix dx, rounded_.backward(site, dy));
   const ChannelResidual* const residual = residual_of(site);

@@ -24,7 +24,6 @@ class ResidualOracle final : public LinearOracle {
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override;
   PendingProduct start_forward(LinearSite site, Matrix x) override;
   /// In the blocks of `rounded`, whose traffic is as without it.
-  Status forward_blocks(LinearSite site, ConstMatrixView x, const ColumnSink& sink) override;
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;
   Status run_whole(const std::function<Status()>& work) override {
     return rounded_.run_whole(work);

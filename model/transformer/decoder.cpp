@@ -124,7 +124,7 @@ Result<MatrixT<T>> DecoderT<T>::advance(std::span<const ContinuationT<T>> next) 
   }
   HIPPOCRYPT_TRY(const MatrixT<T> ends, pass(next, batch, wanted));
   const PhaseTimer::Span span{options_.timer, "head"};
-  HIPPOCRYPT_TRY(MatrixT<T> logits, adapted_logits<T>(oracle_, weights_, ends, options_, output_));
+  MatrixT<T> logits = adapted_logits<T>(weights_, ends, options_.threads, output_);
   commit(next, batch);
   return logits;
 }
@@ -137,14 +137,8 @@ Result<std::vector<std::vector<T>>> DecoderT<T>::score(
     if (GradientEngine* engine = oracle_.engine()) return engine_scores(*engine, next, adapter_);
   }
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass(next, batch));
-  LossReportT<T> report;
-  if (options_.head == HeadPlace::blind) {
-    HIPPOCRYPT_TRY(report, blind_head_loss<T>(oracle_, weights_.head_table(), h, batch, {},
-                                              options_.threads, output_));
-  } else {
-    report = head_loss<T>(weights_.head_table(), h, batch, {}, options_.threads,
-                          {weights_.packed_head}, output_);
-  }
+  const LossReportT<T> report = head_loss<T>(weights_.head_table(), h, batch, {}, options_.threads,
+                                             {weights_.packed_head}, output_);
   commit(next, batch);
   std::vector<std::vector<T>> losses;
   for (const SequenceSpan& span : batch.sequences) {

@@ -1,7 +1,5 @@
 #include "model/transformer/head.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <complex>
 #include <cstdint>
@@ -113,19 +111,13 @@ class HeadBlock {
     }
   }
 
-  const MatrixT<T>& inputs() const { return inputs_; }
-  const std::vector<T>& nll() const { return nll_; }
-  const std::vector<T>& weights() const { return weights_; }
-
-  /// product(first row, rows, to) writes these rows of the block's logits.
-  template <class Product>
-  void forward(const Product& product) {
+  void forward() {
     std::vector<T> target_logits(columns_.size());
     if (!output_.empty())
       gemm<T>(Transpose::no, output_rows_, Transpose::no, inputs_, of_output_.view());
     for_each_chunk([&](std::size_t chunk, std::size_t first, std::size_t rows) {
       const MatrixViewT<T> part = logits_.row_block(first, rows);
-      product(first, rows, part);
+      head_.multiply(Transpose::no, first, inputs_, part);
       for_each_selected(first, rows, [](std::span<T> logits, std::span<T> changes) {
         std::ranges::transform(logits, changes, logits.begin(), std::plus{});
       });
@@ -135,6 +127,17 @@ class HeadBlock {
     });
     softmax_.join(nll_);
     for (std::size_t c = 0; c < nll_.size(); ++c) nll_[c] -= target_logits[c];
+  }
+
+  /// After forward().
+  void add_to(LossReportT<T>& report, const Batch& batch) const {
+    for (std::size_t c = 0; c < columns_.size(); ++c) {
+      if (batch.loss_weight[columns_[c]] == 0.0F) continue;
+      ++report.predicted;
+      report.nll[columns_[c]] = nll_[c];
+      report.weighted_nll += static_cast<WideT<T>>(weights_[c]) * static_cast<WideT<T>>(nll_[c]);
+      report.weight += static_cast<double>(batch.loss_weight[columns_[c]]);
+    }
   }
 
   /// After forward().
@@ -218,120 +221,31 @@ class HeadBlock {
   std::vector<T> weights_, nll_;
 };
 
-/// All weighted tokens of a batch, block after block.
-template <class T>
-class HeadPass {
- public:
-  HeadPass(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
-           const HeadSinksT<T>& sinks, std::size_t threads, const OutputRows& output,
-           const HeadProducts& products = {})
-      : head_{head, products},
-        output_{output},
-        x_{x},
-        batch_{batch},
-        sinks_{sinks},
-        threads_{threads} {
-    HIPPOCRYPT_CHECK(!head_.is_packed() || sinks.dhead == nullptr);
-    HIPPOCRYPT_CHECK(x.rows() == head.cols() && x.cols() == batch.tokens.size());
-    HIPPOCRYPT_CHECK(sinks.dx != nullptr || sinks.dhead == nullptr);
-    report_.nll.resize(batch.tokens.size());
-    if (sinks.dx != nullptr) *sinks.dx = MatrixT<T>{x.rows(), x.cols()};
-    columns_ = head_tokens(batch);
-    if (columns_.empty()) return;
-    width_ = block_tokens(head.rows(), columns_.size());
-    logits_ = MatrixT<T>::for_overwrite(head.rows(), width_);
-  }
-
-  /// The next weighted tokens below `end`; product(block, columns, first row, rows, to) writes
-  /// these rows of a block's logits.
-  template <class Product>
-  void advance(std::size_t end, const Product& product) {
-    const auto last = std::lower_bound(columns_.begin(), columns_.end(), end);
-    const auto stop = static_cast<std::size_t>(last - columns_.begin());
-    for (; next_ < stop; next_ += std::min(width_, stop - next_)) {
-      const auto columns = std::span{columns_}.subspan(next_, std::min(width_, stop - next_));
-      HeadBlock<T> block{head_, output_, x_, batch_, columns, logits_, threads_};
-      block.forward([&](std::size_t first, std::size_t rows, MatrixViewT<T> to) {
-        product(block, columns, first, rows, to);
-      });
-      add(block, columns);
-      if (sinks_.dx != nullptr) block.backward(sinks_);
-    }
-  }
-
-  const ChunkedHead<T>& head() const { return head_; }
-  LossReportT<T> report() && { return std::move(report_); }
-
- private:
-  void add(const HeadBlock<T>& block, std::span<const std::size_t> columns) {
-    for (std::size_t c = 0; c < columns.size(); ++c) {
-      if (batch_.loss_weight[columns[c]] == 0.0F) continue;
-      ++report_.predicted;
-      const T nll = block.nll()[c];
-      report_.nll[columns[c]] = nll;
-      report_.weighted_nll +=
-          static_cast<WideT<T>>(block.weights()[c]) * static_cast<WideT<T>>(nll);
-      report_.weight += static_cast<double>(batch_.loss_weight[columns[c]]);
-    }
-  }
-
-  const ChunkedHead<T> head_;
-  const OutputRows& output_;
-  const ConstMatrixViewT<T> x_;
-  const Batch& batch_;
-  const HeadSinksT<T>& sinks_;
-  std::size_t threads_;
-  std::vector<std::size_t> columns_;  ///< that the head works on, in order
-  std::size_t next_ = 0;              ///< of columns_
-  std::size_t width_ = 1;
-  MatrixT<T> logits_;
-  LossReportT<T> report_;
-};
-
-Error wrong_shape(std::size_t rows, std::size_t cols, std::size_t vocab) {
-  return {Errc::mismatch, fmt::format("the product of the head is {} x {} where {} rows were "
-                                      "requested; is the backend made from this model?",
-                                      rows, cols, vocab)};
-}
-
 }  // namespace
 
 template <class T>
 LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
                          const HeadSinksT<T>& sinks, std::size_t threads,
                          const HeadProducts& products, const OutputRows& output) {
-  HeadPass<T> pass{head, x, batch, sinks, threads, output, products};
-  pass.advance(x.cols(), [&](const HeadBlock<T>& block, std::span<const std::size_t>,
-                             std::size_t first, std::size_t, MatrixViewT<T> to) {
-    pass.head().multiply(Transpose::no, first, block.inputs(), to);
-  });
-  return std::move(pass).report();
-}
-
-template <class T>
-Result<LossReportT<T>> blind_head_loss(LinearOracleT<T>& oracle, ConstMatrixViewT<T> head,
-                                       ConstMatrixViewT<T> x, const Batch& batch,
-                                       const HeadSinksT<T>& sinks, std::size_t threads,
-                                       const OutputRows& output) {
-  HeadPass<T> pass{head, x, batch, sinks, threads, output};
-  std::size_t came = 0;
-  const auto take = [&](std::size_t begin, ConstMatrixViewT<T> y) -> Status {
-    if (y.rows() != head.rows() || begin != came || y.cols() > x.cols() - came) {
-      return wrong_shape(y.rows(), y.cols(), head.rows());
-    }
-    came += y.cols();
-    pass.advance(came, [&](const HeadBlock<T>&, std::span<const std::size_t> columns,
-                           std::size_t first, std::size_t rows, MatrixViewT<T> to) {
-      for (std::size_t r = 0; r < rows; ++r) {
-        for (std::size_t c = 0; c < columns.size(); ++c)
-          to(r, c) = y(first + r, columns[c] - begin);
-      }
-    });
-    return Ok{};
-  };
-  HIPPOCRYPT_TRY_VOID(oracle.forward_blocks(head_site, x, take));
-  if (came != x.cols()) return wrong_shape(head.rows(), came, head.rows());
-  return std::move(pass).report();
+  const ChunkedHead<T> chunks{head, products};
+  HIPPOCRYPT_CHECK(!chunks.is_packed() || sinks.dhead == nullptr);
+  HIPPOCRYPT_CHECK(x.rows() == head.cols() && x.cols() == batch.tokens.size());
+  HIPPOCRYPT_CHECK(sinks.dx != nullptr || sinks.dhead == nullptr);
+  LossReportT<T> report;
+  report.nll.resize(batch.tokens.size());
+  if (sinks.dx != nullptr) *sinks.dx = MatrixT<T>{x.rows(), x.cols()};
+  const std::vector<std::size_t> columns = head_tokens(batch);
+  if (columns.empty()) return report;
+  const std::size_t width = block_tokens(head.rows(), columns.size());
+  MatrixT<T> logits = MatrixT<T>::for_overwrite(head.rows(), width);
+  for (std::size_t next = 0; next < columns.size(); next += width) {
+    const auto own = std::span{columns}.subspan(next, std::min(width, columns.size() - next));
+    HeadBlock<T> block{chunks, output, x, batch, own, logits, threads};
+    block.forward();
+    block.add_to(report, batch);
+    if (sinks.dx != nullptr) block.backward(sinks);
+  }
+  return report;
 }
 
 template <class T>
@@ -342,16 +256,6 @@ MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::siz
   run_ranges(head.rows(), chunks.chunk_rows(), threads, [&](std::size_t first, std::size_t rows) {
     chunks.multiply(Transpose::no, first, x, logits.view().row_block(first, rows));
   });
-  return logits;
-}
-
-template <class T>
-Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab,
-                                     ConstMatrixViewT<T> x) {
-  HIPPOCRYPT_TRY(MatrixT<T> logits, oracle.forward(head_site, x));
-  if (logits.rows() != vocab || logits.cols() != x.cols()) {
-    return wrong_shape(logits.rows(), logits.cols(), vocab);
-  }
   return logits;
 }
 
@@ -367,12 +271,7 @@ Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab
                                        const HeadSinksT<T>&, std::size_t, const HeadProducts&,    \
                                        const OutputRows&);                                        \
   template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t,       \
-                                     const HeadProducts&);                                        \
-  template Result<LossReportT<T>> blind_head_loss<T>(                                             \
-      LinearOracleT<T>&, ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&,                  \
-      const HeadSinksT<T>&, std::size_t, const OutputRows&);                                      \
-  template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,                \
-                                                   ConstMatrixViewT<T>);
+                                     const HeadProducts&);
 // NOLINTEND(bugprone-macro-parentheses)
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE

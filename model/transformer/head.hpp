@@ -58,32 +58,11 @@ template <class T>
 MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::size_t threads = 1,
                        const HeadProducts& products = {});
 
-/// head_loss() with logits from the oracle, which is asked for those of every token, weighted or
-/// not: what is sent says nothing about the batch. `head` serves the gradients, which stay here.
-/// Errors: the oracle's; mismatch (an answer of the wrong shape).
+/// Returns the logits (vocab, tokens) under an output adapter, which may be empty.
 template <class T>
-Result<LossReportT<T>> blind_head_loss(LinearOracleT<T>& oracle, ConstMatrixViewT<T> head,
-                                       ConstMatrixViewT<T> x, const Batch& batch,
-                                       const HeadSinksT<T>& sinks, std::size_t threads = 1,
-                                       const OutputRows& output = {});
-
-/// (vocab, tokens) from the oracle. Errors: the same.
-template <class T>
-Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab,
-                                     ConstMatrixViewT<T> x);
-
-/// Returns the logits (vocab, tokens) under an output adapter, which may be empty, from where the
-/// options place the head. Errors: the same.
-template <class T>
-Result<MatrixT<T>> adapted_logits(LinearOracleT<T>& oracle, const ClientWeightsT<T>& weights,
-                                  ConstMatrixViewT<T> x, const TransformerOptions& options,
-                                  const OutputRows& output) {
-  MatrixT<T> logits;
-  if (options.head == HeadPlace::blind) {
-    HIPPOCRYPT_TRY(logits, blind_head_logits<T>(oracle, weights.head_table().rows(), x));
-  } else {
-    logits = head_logits<T>(weights.head_table(), x, options.threads, {weights.packed_head});
-  }
+MatrixT<T> adapted_logits(const ClientWeightsT<T>& weights, ConstMatrixViewT<T> x,
+                          std::size_t threads, const OutputRows& output) {
+  MatrixT<T> logits = head_logits<T>(weights.head_table(), x, threads, {weights.packed_head});
   if constexpr (std::is_same_v<T, float>) add_output_logits(output, x, logits.view());
   return logits;
 }

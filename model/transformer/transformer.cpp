@@ -191,14 +191,10 @@ struct TransformerT<T>::Pass {
 };
 
 template <class T>
-Result<LossReportT<T>> TransformerT<T>::loss(const MatrixT<T>& h, const Batch& batch,
-                                             const LoraAdapterT<T>* adapter, MatrixT<T>* dh,
-                                             MatrixT<T>* dhead) const {
+LossReportT<T> TransformerT<T>::loss(const MatrixT<T>& h, const Batch& batch,
+                                     const LoraAdapterT<T>* adapter, MatrixT<T>* dh,
+                                     MatrixT<T>* dhead) const {
   const PhaseTimer::Span span{options_.timer, "head"};
-  if (options_.head == HeadPlace::blind) {
-    return blind_head_loss<T>(oracle_, weights_.head_table(), h, batch, {dh, dhead},
-                              options_.threads, output_of(adapter));
-  }
   return head_loss<T>(weights_.head_table(), h, batch, {dh, dhead}, options_.threads,
                       {weights_.packed_head, options_.head == HeadPlace::rounded},
                       output_of(adapter));
@@ -250,7 +246,7 @@ Result<StepT<T>> TransformerT<T>::forward_backward(const Batch& batch,
   StepT<T> step;
   const auto gradient = [&](const MatrixT<T>& h) -> Result<MatrixT<T>> {
     MatrixT<T> dh;
-    HIPPOCRYPT_TRY(step.report, loss(h, batch, &adapter, &dh, nullptr));
+    step.report = loss(h, batch, &adapter, &dh, nullptr);
     return dh;
   };
   HIPPOCRYPT_TRY(step.tape,
@@ -291,7 +287,7 @@ Result<LossReportT<T>> TransformerT<T>::forward_backward_weights(
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass.forward(Pass::Keep::caches));
   MatrixT<T> dh;
   MatrixT<T>& dhead = config_->tied_head ? gradient.embedding : gradient.head;
-  HIPPOCRYPT_TRY(LossReportT<T> report, loss(h, batch, nullptr, &dh, &dhead));
+  LossReportT<T> report = loss(h, batch, nullptr, &dh, &dhead);
   HIPPOCRYPT_TRY(MatrixT<T> dx, pass.backward(dh, nullptr, &gradient));
   scale_embeddings<T>(config_, dx);
   embed_backward<T>(dx, batch.tokens, gradient.embedding);
@@ -316,7 +312,7 @@ Result<MatrixT<T>> TransformerT<T>::logits(const Batch& batch, const LoraAdapter
     h = std::move(ends);
   }
   const PhaseTimer::Span span{options_.timer, "head"};
-  return adapted_logits<T>(oracle_, weights_, h, options_, output_of(adapter));
+  return adapted_logits<T>(weights_, h, options_.threads, output_of(adapter));
 }
 
 template <class T>

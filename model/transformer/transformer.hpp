@@ -108,9 +108,8 @@ class TransformerT {
  private:
   struct Pass;
   void check_adapter(const LoraAdapterT<T>& adapter) const;
-  Result<LossReportT<T>> loss(const MatrixT<T>& h, const Batch& batch,
-                              const LoraAdapterT<T>* adapter, MatrixT<T>* dh,
-                              MatrixT<T>* dhead) const;
+  LossReportT<T> loss(const MatrixT<T>& h, const Batch& batch, const LoraAdapterT<T>* adapter,
+                      MatrixT<T>* dh, MatrixT<T>* dhead) const;
 
   const ModelConfig& config_;
   const ClientWeightsT<T>& weights_;

@@ -22,18 +22,15 @@ inline const char* to_string(Backprop backprop) {
   return backprop == Backprop::exact ? "exact" : "top_gradient";
 }
 
-/// Who multiplies by the output head in the forward pass: the hospital, which has the matrix, or
-/// the oracle, which must offer it. A blind head costs traffic and an oracle's rounding, and spares
-/// the hospital the largest product that it would do itself. The backward is local in both.
-/// `rounded` is local too, but a loss may take its products in 16 bits where that is faster.
-enum class HeadPlace : std::uint8_t { local, rounded, blind };
+/// With `rounded`, a loss may take the output head's products in 16 bits where that is faster.
+enum class HeadPlace : std::uint8_t { local, rounded };
 
 struct TransformerOptions {
   /// Share attention, head, adapters and element-wise operations; at least 1.
   std::size_t threads = 1;
   /// Receives the time of "attention", "head", "adapter" and "elementwise", unless null.
   PhaseTimer* timer = nullptr;
-  /// Threads and timer change no result; this does, by the oracle's error.
+  /// Threads and timer change no result; this does.
   HeadPlace head = HeadPlace::local;
 };
 

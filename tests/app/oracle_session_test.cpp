@@ -55,31 +55,6 @@ TEST_F(OracleSessionTest, EveryKindGivesTheSameProduct) {
   }
 }
 
-TEST_F(OracleSessionTest, ABlindHeadMustBeOffered) {
-  const auto config = model::ModelConfig::create(protocol::test::small_literal()).value();
-  for (const auto kind : {OracleKind::plain_int8, OracleKind::encrypted}) {
-    auto blind = options(kind);
-    blind.encryption.blind_head = true;
-    model::Model weights = small_model();
-    (config->tied_head ? weights.client.embedding : weights.client.head)(3, 5) = 0.5F;
-    const auto session = test_support::session_over(blind, std::move(weights)).value();
-    session->set_capacity(0);
-    Matrix x{config->hidden, 1};
-    x(5, 0) = 2.0F;
-    const Matrix logits = session->oracle().forward(model::head_site, x).value();
-    ASSERT_EQ(logits.rows(), config->vocab);
-    EXPECT_NEAR(logits(3, 0), 1.0F, 0.02F);
-  }
-  auto encryption = options(OracleKind::encrypted).encryption;
-  const auto weights = model::FrozenWeights::of(config, small_model().base);
-  protocol::InProcessTransport headless{
-      federation::start_product_server(encryption, {}, config, weights).value().service};
-  encryption.blind_head = true;
-  const auto refused = federation::OracleParts::create(encryption, config, {}, &headless, {});
-  ASSERT_FALSE(refused.has_value());
-  EXPECT_EQ(refused.error().code, Errc::unsupported);
-}
-
 TEST_F(OracleSessionTest, NamesParametersThatDoNotExist) {
   auto unknown = options(OracleKind::encrypted);
   unknown.encryption.params = "rlwe7";

@@ -73,23 +73,6 @@ TEST_F(EvalProgramTest, EveryOracleGivesNearlyTheSamePerplexity) {
   }
 }
 
-TEST_F(EvalProgramTest, ABlindHeadGivesNearlyTheSamePerplexity) {
-  write("a.txt", "Chest pain at rest since yesterday. Troponin raised. No fever, no cough.");
-  const auto document = [&](const Words& more) {
-    return printed_json(perplexity(
-        concat(more, {"--text", "a.txt", "--window", "16", "--json", "--params", "rlwe1024"})));
-  };
-  const json exact = document({});
-  for (const char* oracle : {"plain-fp32", "plain-int8", "encrypted"}) {
-    const json blind = document({"--backend", oracle, "--blind-head"});
-    EXPECT_NEAR(blind.at("mean_nll").get<double>(), exact.at("mean_nll").get<double>(), 0.02)
-        << oracle;
-    if (std::string{oracle} != "encrypted") continue;
-    const json local = document({"--backend", oracle});
-    EXPECT_GT(blind.at("bytes_down").get<double>(), local.at("bytes_down").get<double>());
-  }
-}
-
 TEST_F(EvalProgramTest, AFullTileOfSeveralWindowsTakesOnePass) {
   const auto up = [&](const char* batch_tokens) {
     const json document = printed_json(

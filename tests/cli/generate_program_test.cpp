@@ -86,18 +86,6 @@ TEST_F(GenerateProgramTest, TheServerSeesAPromptsLengthOnlyAsAPowerOfTwo) {
   EXPECT_GT(request_bytes("a a a a a a a a", 9), of_eight);
 }
 
-TEST_F(GenerateProgramTest, ABlindHeadCostsTrafficAndSaysTheSame) {
-  const auto with = [&](const Words& more) {
-    return generated(concat(more, {"--greedy", "--params", "rlwe1024"}));
-  };
-  EXPECT_EQ(with({"--blind-head"}).at("outputs"), with({}).at("outputs"));
-  const json local = with({"--backend", "encrypted"});
-  const json blind = with({"--backend", "encrypted", "--blind-head"});
-  EXPECT_EQ(blind.at("outputs").size(), 1U);
-  EXPECT_GT(blind.at("bytes_down").get<double>(), local.at("bytes_down").get<double>());
-  EXPECT_GT(blind.at("bytes_up").get<double>(), local.at("bytes_up").get<double>());
-}
-
 TEST_F(GenerateProgramTest, CopiesAreReportedEach) {
   const json document = generated({"--batch", "3", "--greedy"});
   ASSERT_EQ(document.at("outputs").size(), 3U);

@@ -192,13 +192,12 @@ TEST_F(HospitalPartTest, TheFolderHoldsNoFrozenMatrix) {
 }
 
 TEST_F(HospitalPartTest, PreflightKnowsTheWeightsThatThePartIsOf) {
-  for (const bool blind_head : {false, true}) {
+  for (const bool with_head : {false, true}) {
     federation::FederationConfig config = tiny_.config;
-    config.encryption.blind_head = blind_head;
     config.model.path = whole();
-    const Hash256 wanted = own_fingerprint(config).value();
+    const Hash256 wanted = own_fingerprint(config, with_head).value();
     config.model.path = part();
-    EXPECT_EQ(own_fingerprint(config).value(), wanted) << blind_head;
+    EXPECT_EQ(own_fingerprint(config, with_head).value(), wanted) << with_head;
   }
 }
 
@@ -227,16 +226,6 @@ TEST_F(HospitalPartTest, OtherWeightsAndChannelsAreRefused) {
   WatchedTransport foreign{serve(std::move(changed))};
   EXPECT_NE(refusal(options(part(), nullptr), &foreign).find("made from different weights"),
             std::string::npos);
-}
-
-TEST_F(HospitalPartTest, ABlindHeadIsNamedToo) {
-  tiny_.config.encryption.exact_channels = channels;
-  tiny_.config.encryption.blind_head = true;
-  auto model = model::load_model_folder(whole()).value();
-  model::offer_head(model);
-  WatchedTransport server{serve(std::move(model))};
-  EXPECT_EQ(one_round(options(part(), keeper("s", HintSource::download, 0)), server),
-            one_round(options(whole(), nullptr), server));
 }
 
 TEST_F(HospitalPartTest, AWholeModelsFolderIsNotWrittenTo) {

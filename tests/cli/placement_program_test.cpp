@@ -119,7 +119,6 @@ TEST_F(PlacementProgramTest, WrongSettingsNameTheirCause) {
       {{"adapter.blocks=last:0"}, "a number above 0"},
       {{"adapter.blocks=first:1"}, "such as \"last:8\""},
       {{"encryption.upload_bits=18"}, "at least 4 more than download_bits"},
-      {{"encryption.oracle=auto", "encryption.blind_head=true"}, "must be false"},
       {{"encryption.oracle=auto", "encryption.scale=checked", "encryption.pad_mib=1"},
        "must be 0"}};
   for (const auto& [settings, cause] : cases) expect_failure(with(settings), 2, {cause});

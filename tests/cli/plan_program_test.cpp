@@ -61,9 +61,8 @@ TEST_F(PlanProgramTest, ForeseesNarrowValuesAndSeveralPasses) {
                    "training.accumulate=2", "encryption.train_tiles=2"});
 }
 
-TEST_F(PlanProgramTest, ForeseesABlindHeadAndPartialTiles) {
-  expect_foreseen(
-      {"encryption.blind_head=true", "encryption.tile_tokens=300", "encryption.train_tiles=8"});
+TEST_F(PlanProgramTest, ForeseesPartialTiles) {
+  expect_foreseen({"encryption.tile_tokens=300", "encryption.train_tiles=8"});
 }
 
 TEST_F(PlanProgramTest, ForeseesTheCheckedScaleAndASplit) {

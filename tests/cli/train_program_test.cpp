@@ -66,23 +66,6 @@ TEST_F(TrainProgramTest, ThroughTheBlindServerItSendsBytesAndTrains) {
   EXPECT_TRUE(contains(outcome.err, "blind server: ")) << outcome.err;
 }
 
-TEST_F(TrainProgramTest, ABlindHeadTrainsOnEveryOracle) {
-  std::vector<double> losses, bytes;
-  for (const char* oracle : {"plain-fp32", "plain-int8", "encrypted"}) {
-    const auto more =
-        plain({"--set", "encryption.blind_head=true", "--set", "run.name=" + std::string{oracle}});
-    const json document = printed_json(run({"train", "federation.toml", "--runs", "out", "--json",
-                                            "--backend", oracle, "--hospital", "oncology"},
-                                           more));
-    losses.push_back(document.at("loss_after").get<double>());
-    bytes.push_back(document.at("bytes_down").get<double>());
-  }
-  EXPECT_NEAR(losses[1], losses[0], 0.02);
-  EXPECT_NEAR(losses[2], losses[0], 0.02);
-  EXPECT_EQ(bytes[0], 0);
-  EXPECT_GT(bytes[2], 0);
-}
-
 TEST_F(TrainProgramTest, WithoutNoiseItSaysSo) {
   const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(train(plain()));

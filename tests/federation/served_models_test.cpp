@@ -69,18 +69,15 @@ TEST(ServedModelsTest, AModelIsOpenedAndServed) {
 
 TEST(ServedModelsTest, PartsOfAModelHaveTheWholeModelsName) {
   Rig rig;
-  for (const bool blind_head : {false, true}) {
-    rig.encryption.blind_head = blind_head;
-    const auto whole = rig.serve({{rig.model, {}}}).value();
-    const auto low = rig.serve({{rig.model, {0, 0}}}).value();
-    const auto high = rig.serve({{rig.model, {1, 1}}}).value();
-    const auto all = rig.table(whole, 0), first = rig.table(low, 0), second = rig.table(high, 1);
-    EXPECT_EQ(first.model_fingerprint, all.model_fingerprint);
-    EXPECT_EQ(second.model_fingerprint, all.model_fingerprint);
-    EXPECT_EQ(first.sites.size(), blind_head ? 5U : 4U) << "the head goes with block 0";
-    EXPECT_EQ(second.sites.size(), 4U);
-    EXPECT_EQ(second.sites.front().forward_bounds, all.sites[4].forward_bounds);
-  }
+  const auto whole = rig.serve({{rig.model, {}}}).value();
+  const auto low = rig.serve({{rig.model, {0, 0}}}).value();
+  const auto high = rig.serve({{rig.model, {1, 1}}}).value();
+  const auto all = rig.table(whole, 0), first = rig.table(low, 0), second = rig.table(high, 1);
+  EXPECT_EQ(first.model_fingerprint, all.model_fingerprint);
+  EXPECT_EQ(second.model_fingerprint, all.model_fingerprint);
+  EXPECT_EQ(first.sites.size(), 4U);
+  EXPECT_EQ(second.sites.size(), 4U);
+  EXPECT_EQ(second.sites.front().forward_bounds, all.sites[4].forward_bounds);
 }
 
 TEST(ServedModelsTest, WhatCannotBeServedIsNamed) {

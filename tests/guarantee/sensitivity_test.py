@@ -192,7 +192,6 @@ class NeighboursTest(ProgramTest):
         self.prepare()
         for adapter in (CANCELLING, OVERFLOWING_FOR_A_WORD):
             self.check_local(adapter, "lora", "flat", "training.activation_mib=0")
-            self.check_local(adapter, "lora", "flat", "encryption.blind_head=true")
             self.check_local(adapter, "lora", "flat", "simulation.workers=1")
             self.check_local(adapter, "lora", "flat", HIPPOCRYPT_KERNEL="portable")
 
@@ -209,8 +208,7 @@ class NeighboursTest(ProgramTest):
             self.check_server(*case, noise=0.05)
         for adapter in (HUGE, CANCELLING, OVERFLOWING):
             self.check_server(adapter, "lora", "flat", noise=0.05)
-        for settings in (("encryption.blind_head=true",), ("training.activation_mib=0",),
-                         ("encryption.oracle=auto", "encryption.server_blocks=1")):
+        for settings in (("training.activation_mib=0",), ("encryption.oracle=auto", "encryption.server_blocks=1")):
             self.check_server(OVERFLOWING_FOR_A_WORD, "ffa", "flat", *settings, noise=0.05)
         for adapter in (HONEST, OVERFLOWING_FOR_A_WORD, OVERFLOWING):
             self.check_server(adapter, "ffa", "flat", "encryption.scale=checked", noise=0.5)

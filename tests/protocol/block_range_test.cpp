@@ -111,18 +111,6 @@ TEST(BlockRangeTest, EveryServerStreamsTheHintsOfItsOwnMasks) {
   }
 }
 
-TEST(BlockRangeTest, TheServerOfBlockZeroOffersTheHead) {
-  SmallModel m = world();
-  m.base.head = random_matrix(world().config->vocab, world().config->hidden, 5);
-  const auto low = server_of({0, 0}, 1, m), high = server_of({1, 1}, 1, m);
-  const auto setup = setup_from({low->setup().frame().value(), high->setup().frame().value()},
-                                world().params, world().config)
-                         .value();
-  ASSERT_TRUE(setup->contains(model::head_site));
-  EXPECT_EQ(setup->at(model::head_site).forward.outputs, world().config->vocab);
-  EXPECT_EQ(setup->at({1, LinearGroup::qkv}).forward.inputs, world().config->hidden);
-}
-
 TEST(BlockRangeTest, SetupsThatDoNotMakeAModelAreRefused) {
   const auto low = server_of({0, 0}), high = server_of({1, 1});
   const auto verdict = [](std::vector<SharedBytes> frames) {

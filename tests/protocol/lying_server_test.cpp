@@ -88,12 +88,6 @@ class ForgedSetup final : public FrameService {
   Bytes body_;
 };
 
-model::FrozenWeights with_head(const model::ModelConfig& config, model::BaseWeights base,
-                               Matrix head) {
-  base.head = std::move(head);
-  return test_support::frozen_as(config, std::move(base), {});
-}
-
 template <class T>
 std::string error_of(const Result<T>& result) {
   return result ? "no error" : to_string(result.error());
@@ -155,8 +149,8 @@ class LyingServerTest : public testing::Test {
   SeededRandom seeded{1};
   SystemRandom random;
   const std::shared_ptr<const CheckKey> key = std::make_shared<CheckKey>(
-      CheckKey::draw(with_head(small.config, small.base, random_matrix(32, 48, 2)),
-                     small.config->blocks, seeded, 2)
+      CheckKey::draw(test_support::frozen_as(small.config, small.base, {}), small.config->blocks,
+                     seeded, 2)
           .value());
   const Matrix x = random_matrix(48, 100, 1);
   TemporaryFolder folder;
@@ -350,23 +344,38 @@ TEST_F(LyingServerTest, AKeyComesBackFromItsFileAndDamageIsNotBlamedOnTheServer)
   bytes[500] ^= 1;
   ASSERT_TRUE(write_file_atomically(path, bytes));
   EXPECT_THAT(error_of(load()), HasSubstr("is damaged"));
-  bytes[4] = 2;
+  bytes[4] = 3;
   ASSERT_TRUE(write_file_atomically(path, bytes));
-  EXPECT_THAT(error_of(load()), HasSubstr("has version 2, but this program reads version 1"));
+  EXPECT_THAT(error_of(load()), HasSubstr("has version 3, but this program reads"));
   fs::resize_file(path, 10);
   EXPECT_THAT(error_of(load()), HasSubstr("is damaged"));
+}
+
+TEST_F(LyingServerTest, AKeyOfVersionOneLosesItsEntryForTheHead) {
+  const auto path = folder.path() / check_key_name;
+  ASSERT_TRUE(save_check_key(path, *key, small.fingerprint));
+  Bytes bytes = read_file(path, 1 << 24).value();
+  bytes[4] = 1;
+  // The head's hash of scales takes the place of the checksum. Two norms and the vectors follow.
+  bytes.resize(bytes.size() + 16 + 4 * crypto::CheckVectors::word_count(32, 48));
+  bytes.append_range(sha256(bytes));
+  ASSERT_TRUE(write_file_atomically(path, bytes));
+  const CheckKey loaded = load_check_key(path, small.config, small.fingerprint).value();
+  EXPECT_EQ(loaded.entries.size(), key->entries.size());
+  EXPECT_TRUE(loaded.check(*setup(), line));
 }
 
 TEST_F(LyingServerTest, TheKeysFileHasItsGoldenBytes) {
   Matrix weights{2, 1};
   weights(0, 0) = 1;
   weights(1, 0) = -0.5F;
-  const model::BaseWeights base{{{weights, weights, weights, weights}}, {}};
+  const model::BaseWeights base{{{weights, weights, weights, weights}}};
   const auto one_layer = model::ModelConfig::create({2, 2, 1, 1, 1, 2, 2, 2}).value();
   SeededRandom fixed{2};
   const auto path = folder.path() / check_key_name;
   ASSERT_TRUE(save_check_key(
-      path, CheckKey::draw(with_head(one_layer, base, weights), 1, fixed, 1).value(), {7}));
+      path, CheckKey::draw(test_support::frozen_as(one_layer, base, {}), 1, fixed, 1).value(),
+      {7}));
   test_support::expect_golden(
       in_source("tests/protocol/golden/check_key.v") + std::to_string(check_key_version) + ".txt",
       {{check_key_name, read_file(path, 1 << 20).value()}});

@@ -288,9 +288,9 @@ TEST(SetupLayoutTest, ATableHoldsRowScalesOnly) {
   EXPECT_EQ(layout.sites[1].forward_hints.size_bytes, 0U);
 }
 
-TEST(SetupLayoutTest, TheHeadHasNoBackwardHints) {
+TEST(SetupLayoutTest, AComposedMatrixHasNoBackwardHints) {
   std::vector<SiteEntry> sites(1);
-  sites[0].group = head_group;
+  sites[0].group = block_groups + 1;
   sites[0].out = 16;
   sites[0].in = 16;
   const SetupLayout layout = lay_out_setup(sites, 1024);

@@ -73,7 +73,7 @@ TEST(OracleRowsTest, ReplaceOnlyTheColumnThatCannotBeMultiplied) {
       const FiniteInput input{x, {}, 2};
       EXPECT_EQ(input.check().error().code, Errc::not_finite);
       Matrix y{1, 5};
-      input.mark(y.view(), 0, 2);
+      input.mark(y.view(), 2);
       for (std::size_t t = 0; t < 5; ++t) {
         EXPECT_EQ(input.values(33, t), t == at % 5 ? 0 : x(33, t));
         EXPECT_EQ(std::isnan(y(0, t)), t == at % 5);

@@ -83,7 +83,7 @@ TEST(SetupServiceTest, RefusesPiecesThatAreNotThere) {
   request.ids.block = 2;
   EXPECT_EQ(refusal(request), Errc::out_of_range);
   request.ids.block = 0;
-  request.ids.group = head_group;
+  request.ids.group = block_groups;
   EXPECT_EQ(refusal(request), Errc::out_of_range);
 }
 

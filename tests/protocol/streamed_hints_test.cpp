@@ -45,28 +45,6 @@ TEST(StreamedHintsTest, ProductsAreTheSameToTheLastBit) {
   }
 }
 
-TEST(StreamedHintsTest, BlocksOfColumnsAreTheSameToo) {
-  RecordingTransport transport{world().service};
-  const auto whole = fetch_setup(transport);
-  const auto table = table_of(transport);
-  const Matrix x = random_matrix(48, 20, 3);
-  const auto run = [&](const std::shared_ptr<const ServerSetup>& setup) {
-    SeededRandom random{7};
-    EncryptedOracle oracle{setup, transport, random, {32, 8}};
-    std::vector<float> all;
-    const Status status = oracle.forward_blocks(
-        {0, LinearGroup::gate_up}, x, [&](std::size_t, ConstMatrixView y) -> Status {
-          for (std::size_t r = 0; r < y.rows(); ++r) {
-            all.insert(all.end(), y.row(r).begin(), y.row(r).end());
-          }
-          return Ok{};
-        });
-    EXPECT_TRUE(status);
-    return all;
-  };
-  EXPECT_EQ(run(table), run(whole));
-}
-
 TEST(StreamedHintsTest, HintsAreAskedForOnceAProductHoweverManyTilesItHas) {
   RecordingTransport transport{world().service};
   const auto table = table_of(transport);

@@ -142,7 +142,7 @@ class EncoderTest(ProgramTest):
                         ["model", "smooth", str(TAGS), "out"], ["train", "run.toml"], ["simulate", "run.toml"],
                         ["classify", "notes.jsonl", model]):
             self.assertIn("`hippocrypt extract`", self.refusal(*command))
-        for flag, remedy in (("--free", "leave out"), ("--blind-head", "leave out"),
+        for flag, remedy in (("--free", "leave out"),
                              ("--adapter=.", "adapter_config.json"), ("--window=47", "46 or less"),
                              ("--kind=a", "drug, sign")):
             self.assertIn(remedy, self.refusal("extract", "notes.jsonl", model, flag))

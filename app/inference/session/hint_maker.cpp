@@ -29,8 +29,7 @@ std::shared_ptr<protocol::HintKeeper> site_hints(const federation::HospitalSite&
                                                  HintUse use, const WorkObserver& observer) {
   const bool composed = use == HintUse::inference && config.encryption.two_trips;
   protocol::HintStore::Options options;
-  options.make = hint_maker(config.model.path.string(),
-                            {{composed, config.encryption.blind_head}, 0, observer});
+  options.make = hint_maker(config.model.path.string(), {{composed}, 0, observer});
   options.needed = [config, use, composed,
                     storage = federation::HintStorage::of(site)](const model::ModelConfig& shape) {
     return use == HintUse::training ? federation::needed_at_site(config, shape, storage)

@@ -70,14 +70,13 @@ Result<OracleSession::Options> oracle_options(const ModelOptions& flags) {
   }
   if (options.encryption.oracle == OracleKind::automatic) {
     const auto shape = model::open_config(flags.model);  // Opening the model reports any error.
-    const bool gains = shape && model::gains_by_packing(*shape) && !flags.blind_head;
+    const bool gains = shape && model::gains_by_packing(*shape);
     options.encryption.oracle = gains ? OracleKind::plain_int8 : OracleKind::plain_fp32;
   }
   if (!flags.record_request.empty() && !options.encryption.uses_server()) {
     return Error{Errc::invalid_config, "record_request needs an encrypted backend"};
   }
   options.encryption.params = flags.params;
-  options.encryption.blind_head = flags.blind_head;
   options.encryption.pad_mib = flags.pad_mib;
   if (!federation::params_of(options.encryption)) {
     return Error{Errc::invalid_config, "params must be rlwe2048 or rlwe1024, not " + flags.params};

@@ -74,10 +74,6 @@ Result<std::optional<model::LoraAdapter>> apply_adapter(
 Status check_use(const std::string& spec, const ModelOptions& flags, ModelUse use) {
   if (use == ModelUse::text) return model::expect_decoder(spec, "generate or score text");
   if (!model::is_encoder(spec)) return {};
-  if (flags.blind_head) {
-    return Error{Errc::unsupported,
-                 spec + " is an encoder, whose head is always local; leave out --blind-head"};
-  }
   if (use == ModelUse::states || !flags.adapter.empty()) return {};
   HIPPOCRYPT_TRY(const auto shape, model::open_config(spec));
   const auto head = model::open_classifier_head(spec, shape);
@@ -110,9 +106,8 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   encryption.local_layers = 0;
   const WorkObserver observer{note, [&stop] { return stop.load(); }};
   HIPPOCRYPT_TRY(model::ModelBundle bundle,
-                 model::open_hospital_model(spec, {{encryption.two_trips, encryption.blind_head},
-                                                   encryption.exact_channels,
-                                                   observer}));
+                 model::open_hospital_model(
+                     spec, {{encryption.two_trips}, encryption.exact_channels, observer}));
   ModelOptions with_model = flags;
   with_model.model = spec;
   HIPPOCRYPT_TRY(const auto files, read_adapter(with_model));

@@ -30,7 +30,7 @@ Status write_local_layers(const model::ModelBundle& bundle, const std::filesyste
 Result<model::ModelBundle> open_for_part(const std::string& spec, std::size_t exact_channels,
                                          bool two_trips, const WorkObserver& observer) {
   if (model::is_hospital_part(spec)) return model::open_weights(spec).error();
-  return model::open_hospital_model(spec, {{two_trips, true}, exact_channels, observer});
+  return model::open_hospital_model(spec, {{two_trips}, exact_channels, observer});
 }
 
 Result<std::vector<std::string>> write_part(const model::ModelBundle& bundle,

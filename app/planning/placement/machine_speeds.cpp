@@ -110,8 +110,8 @@ Status time_home(const FederationConfig& config, const model::ModelConfig& shape
                          weights_of(small, LinearGroup::qkv);
   out.home_weight = (pass - rest - phases["head"]) / tokens / weights;
   out.block_rest = (rest + clipping) / tokens * block_features(shape) / block_features(small);
-  out.head = phases["head"] / tokens * weights_of(shape, LinearGroup::head) /
-             weights_of(small, LinearGroup::head);
+  out.head = phases["head"] / tokens * static_cast<double>(shape->vocab * shape->hidden) /
+             static_cast<double>(small->vocab * small->hidden);
   return {};
 }
 

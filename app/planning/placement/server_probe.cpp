@@ -58,13 +58,13 @@ Result<double> measure_product(const protocol::ServerSetup& setup,
 
 }  // namespace
 
-Result<Hash256> own_fingerprint(const federation::FederationConfig& config) {
+Result<Hash256> own_fingerprint(const federation::FederationConfig& config, bool with_head) {
   const std::string path = config.model.path.string();
   if (model::is_hospital_part(path)) {
     HIPPOCRYPT_TRY(const auto hospital, model::load_hospital_part(path));
-    return config.encryption.blind_head ? hospital.part.weights_with_head : hospital.part.weights;
+    return with_head ? hospital.part.weights_with_head : hospital.part.weights;
   }
-  return model::open_fingerprint(path, config.encryption.blind_head);
+  return model::open_fingerprint(path, with_head);
 }
 
 Status probe_server(const federation::SiteFile& site, const federation::FederationConfig& config,

@@ -12,8 +12,8 @@ namespace hippocrypt::app {
 
 /// Of the weights at hand, as the server names its own; reads all of them, where this is not a
 /// hospital's part, which says whose it is. Errors: those of model::open_weights and
-/// model::load_hospital_part.
-Result<Hash256> own_fingerprint(const federation::FederationConfig& config);
+/// model::load_hospital_part. A study names its model `with_head`.
+Result<Hash256> own_fingerprint(const federation::FederationConfig& config, bool with_head = false);
 
 /// Sets given.line and given.speeds.server_weight. The site must name a server. Errors: those of
 /// net::LineProbe and ServerSetup::fetch, and what the server answers.

@@ -184,7 +184,6 @@ class Corrected final : public Wrapping {
   model::ResidualOracle oracle_;
 };
 
-/// Errors: those of fetch; unsupported (a blind head that the server does not offer).
 Result<std::shared_ptr<protocol::ServerSetup>> fetch_setup(
     const EncryptionConfig& encryption, const model::ModelConfig& config,
     protocol::ProductTransport* server, std::shared_ptr<protocol::HintKeeper> keeper,
@@ -194,14 +193,7 @@ Result<std::shared_ptr<protocol::ServerSetup>> fetch_setup(
                  "the encrypted backend needs a blind server, but none was given"};
   }
   HIPPOCRYPT_TRY(const auto params, params_of(encryption));
-  HIPPOCRYPT_TRY(auto setup,
-                 protocol::ServerSetup::fetch(*server, params, config, std::move(keeper), weights));
-  if (encryption.blind_head && !setup->contains(model::head_site)) {
-    return Error{Errc::unsupported,
-                 "encryption.blind_head is set, but the server does not offer the output head; set "
-                 "it for the server too"};
-  }
-  return setup;
+  return protocol::ServerSetup::fetch(*server, params, config, std::move(keeper), weights);
 }
 
 std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,

@@ -49,7 +49,7 @@ struct OracleParts {
   /// Only a local backend needs `base`. `residuals` make up for what int8 takes from some channels.
   /// With a keeper the setup comes without hints, and those from it. `weights` as of
   /// protocol::ServerSetup::fetch. Errors: those of fetching the setup; unavailable without a
-  /// server; unsupported (blind_head, but the server does not offer it).
+  /// server.
   static Result<OracleParts> create(const EncryptionConfig& encryption,
                                     const model::ModelConfig& config, model::BaseWeights base,
                                     protocol::ProductTransport* server,

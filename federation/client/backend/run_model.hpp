@@ -23,14 +23,13 @@ struct Watcher {
 
 /// Whether this backend takes a whole model packed, if the model gains by it.
 inline bool packs_model(const EncryptionConfig& encryption) {
-  return encryption.oracle != OracleKind::plain_fp32 && !encryption.uses_server() &&
-         !encryption.blind_head;
+  return encryption.oracle != OracleKind::plain_fp32 && !encryption.uses_server();
 }
 
 /// Returns how a hospital with a blind server converts a whole model for training.
 inline model::ConversionOptions conversion_for(const EncryptionConfig& encryption,
                                                const Watcher& watcher) {
-  return {{.head = encryption.blind_head}, encryption.exact_channels, watcher.observer()};
+  return {{}, encryption.exact_channels, watcher.observer()};
 }
 
 /// `running` is the external engine if the run has started one. Errors: those of open_model,

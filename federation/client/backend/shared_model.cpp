@@ -12,21 +12,16 @@
 namespace hippocrypt::federation {
 namespace {
 
-/// What a blind server calls the weights that the model is of, with or without the output head
-/// among them; zero where that is not known.
-using WeightNames = std::array<Hash256, 2>;  // without and with the head
-
-WeightNames weight_names(const model::ModelBundle& bundle) {
-  if (bundle.part) return {bundle.part->weights, bundle.part->weights_with_head};
-  if (!bundle.converted) return {};
-  return {bundle.converted->part.weights, bundle.converted->part.weights_with_head};
+/// What a blind server calls the weights that the model is of; zero where that is not known.
+Hash256 weights_name(const model::ModelBundle& bundle) {
+  if (bundle.part) return bundle.part->weights;
+  return bundle.converted ? bundle.converted->part.weights : Hash256{};
 }
 
 /// Embedding, head and residuals of one model do not go with another's matrices.
-Status check_weights(const model::ModelBundle& bundle, const WeightNames& names,
-                     const OracleParts& oracle) {
+Status check_weights(const model::ModelBundle& bundle, const OracleParts& oracle) {
   if (!oracle.setup) return Ok{};
-  const Hash256& own = names.at(oracle.setup->contains(model::head_site));
+  const Hash256 own = weights_name(bundle);
   if (own == Hash256{} || own == oracle.setup->model_fingerprint()) return Ok{};
   if (!bundle.part) {
     return Error{Errc::mismatch, bundle.name +
@@ -91,12 +86,8 @@ Status convert_for_server(const EncryptionConfig& encryption, model::ModelBundle
   if (!encryption.uses_server() || whole.base.blocks.empty()) return {};
   HIPPOCRYPT_TRY(auto residuals, residuals_for(encryption, bundle, machine_threads()));
   model::HospitalPart part{encryption.exact_channels, std::move(residuals)};
-  if (encryption.blind_head) {
-    part.weights = model_fingerprint(whole, false);
-    model::offer_head(whole);
-  }
   auto frozen = model::FrozenWeights::of(whole.config, std::exchange(whole.base, {}));
-  (encryption.blind_head ? part.weights_with_head : part.weights) = frozen.fingerprint;
+  part.weights = frozen.fingerprint;
   const Hash256 identity = model_identity(part.weights, whole.client);
   bundle.converted = {std::move(frozen), std::move(part), identity};
   return {};
@@ -108,11 +99,9 @@ Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
   if (bundle.packed) return OracleParts{.packed = bundle.packed};
   HIPPOCRYPT_TRY_VOID(convert_for_server(encryption, bundle));
   const model::ModelConfig& shape = bundle.model.config;
-  if (encryption.blind_head && !bundle.model.base.blocks.empty()) model::offer_head(bundle.model);
   HIPPOCRYPT_TRY(auto residuals, residuals_for(encryption, bundle, machine_threads()));
   if (bundle.converted) bundle.converted->part.residuals.clear();
   if (bundle.part) bundle.part->residuals.clear();
-  const WeightNames names = weight_names(bundle);
   LocalLayers local;
   const std::size_t at_home = shape->blocks - encryption.blocks_at_server(shape->blocks);
   if (at_home > 0 && (bundle.part || bundle.converted)) {
@@ -124,8 +113,8 @@ Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
   HIPPOCRYPT_TRY(
       auto oracle,
       OracleParts::create(encryption, shape, std::exchange(bundle.model.base, {}), server.transport,
-                          std::move(residuals), server.hints, names.at(encryption.blind_head)));
-  HIPPOCRYPT_TRY_VOID(check_weights(bundle, names, oracle));
+                          std::move(residuals), server.hints, weights_name(bundle)));
+  HIPPOCRYPT_TRY_VOID(check_weights(bundle, oracle));
   HIPPOCRYPT_TRY_VOID(oracle.check_with(std::move(key), server.transport));
   if (local.int8) oracle.int8 = std::move(local.int8);
   oracle.packed_layers = std::move(local.packed);

@@ -70,9 +70,6 @@ SettingRows settings_of(EncryptionConfig& config) {
        "MiB of encryption pads that a hospital precomputes on a separate thread; useful if cores "
        "are idle. They are dropped at every reconnect, but a machine that is restored from a "
        "memory snapshot uses some of them again first, which can reveal text: leave it at 0 there"},
-      {"blind_head", flag(config.blind_head), Use::result,
-       "let the blind server compute the output head too: less work for the hospital, more "
-       "traffic"},
       {"two_trips", flag(config.two_trips), Use::other,
        "let the blind server offer fused matrices, so that `generate --site` needs only [two "
        "requests per layer](explanation/research.md#two-trips)"},

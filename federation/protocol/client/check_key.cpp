@@ -22,7 +22,7 @@ Status draw_entry(const model::FrozenWeights& frozen, bool with_backward, Random
   const model::LargestNorms norms = largest_norms(weights);
   entry.row_scales = sha256(raw_bytes(weights.row_scale));
   entry.forward = {{norms.row_l2, norms.row_l1}, draw(Transpose::no)};
-  if (!model::is_of_block(entry.site.group)) return {};
+  if (model::is_composed(entry.site.group)) return {};
   entry.backward.bounds = {norms.column_l2, norms.column_l1};
   if (with_backward) entry.backward.vectors = draw(Transpose::yes);
   return {};
@@ -104,14 +104,11 @@ Status CheckKey::check(const ServerSetup& setup, const ProductTransport& transpo
 
 Error caught_server(const ProductTransport& transport, model::LinearSite site,
                     std::string_view what) {
-  const std::string matrix =
-      site == model::head_site
-          ? "the output head"
-          : fmt::format("{} of layer {}", model::to_string(site.group), site.block);
   return {Errc::tampered,
-          fmt::format("{} sent {} for {}; it is faulty or dishonest, so do not use it again until "
-                      "its operator has found the cause",
-                      transport.server_name(site.block), what, matrix)};
+          fmt::format("{} sent {} for {} of layer {}; it is faulty or dishonest, so do not use it "
+                      "again until its operator has found the cause",
+                      transport.server_name(site.block), what, model::to_string(site.group),
+                      site.block)};
 }
 
 }  // namespace hippocrypt::protocol

@@ -21,7 +21,7 @@ struct CheckKey {
   struct Entry {
     model::LinearSite site{};
     Hash256 row_scales{};       ///< their hash
-    Product forward, backward;  ///< the head has no backward product
+    Product forward, backward;  ///< a composed matrix has no backward product
   };
   std::vector<Entry> entries;  ///< in the order of model::linear_sites()
 

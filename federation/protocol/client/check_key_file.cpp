@@ -32,24 +32,29 @@ Result<CheckKey::Product> read_key_product(ByteReader& in, std::size_t outputs,
 }
 
 Result<CheckKey> read_key_entries(ByteReader& in, const model::ModelConfig& config, bool composed) {
-  CheckKey key = CheckKey::empty(config->blocks, {composed, true});
+  CheckKey key = CheckKey::empty(config->blocks, {composed});
   for (CheckKey::Entry& entry : key.entries) {
     const std::size_t rows = config.out_features(entry.site.group);
     const std::size_t cols = config.in_features(entry.site.group);
     HIPPOCRYPT_TRY(const ByteView scales, in.take(sizeof(Hash256)));
     std::memcpy(entry.row_scales.data(), scales.data(), scales.size());
     HIPPOCRYPT_TRY(entry.forward, read_key_product(in, rows, cols));
-    if (!model::is_of_block(entry.site.group)) continue;
+    if (model::is_composed(entry.site.group)) continue;
     HIPPOCRYPT_TRY(entry.backward, read_key_product(in, cols, rows));
   }
   return key;
+}
+
+/// Version 1 ends with an entry for the output head, which no server multiplies by.
+std::size_t head_entry_bytes(const model::ModelConfig& config) {
+  return sizeof(Hash256) + 2 * sizeof(double) +
+         crypto::CheckVectors::word_count(config->vocab, config->hidden) * sizeof(std::int32_t);
 }
 
 }  // namespace
 
 Status save_check_key(const std::filesystem::path& path, const CheckKey& key,
                       const Hash256& weights) {
-  HIPPOCRYPT_CHECK(key.entries.back().site == model::head_site);
   HIPPOCRYPT_TRY_VOID(destroy_secret_file(path));
   std::size_t room = check_key_header + sizeof(Hash256);  // a buffer that grew would leave copies
   for (const CheckKey::Entry& entry : key.entries) {
@@ -63,7 +68,7 @@ Status save_check_key(const std::filesystem::path& path, const CheckKey& key,
   for (const CheckKey::Entry& entry : key.entries) {
     out.append(entry.row_scales);
     write_key_product(entry.forward, out);
-    if (model::is_of_block(entry.site.group)) write_key_product(entry.backward, out);
+    if (!model::is_composed(entry.site.group)) write_key_product(entry.backward, out);
   }
   Bytes bytes = std::move(out).take();
   const Hash256 checksum = sha256(bytes);
@@ -83,14 +88,15 @@ Result<CheckKey> load_check_key(const std::filesystem::path& path, const model::
   const ByteView content = file->first(file->size() - sizeof(Hash256));
   ByteReader in{content};
   if (!same_bytes(*in.take(check_key_magic.size()), as_bytes(check_key_magic))) return damaged;
-  HIPPOCRYPT_TRY_VOID(check_version(path.string(), *in.read<std::uint32_t>(), check_key_version));
+  const std::uint32_t version = *in.read<std::uint32_t>();
+  HIPPOCRYPT_TRY_VOID(check_version(path.string(), version, {1, check_key_version}));
   if (!same_bytes(file->last(sizeof(Hash256)), sha256(content))) return damaged;
   if (same_bytes(*in.take(sizeof(Hash256)), weights)) {
     // The length shows whether the composed matrices are among the entries.
     for (const bool composed : {false, true}) {
       ByteReader entries = in;
       Result<CheckKey> key = read_key_entries(entries, config, composed);
-      if (key && entries.left() == 0) return key;
+      if (key && entries.left() == (version == 1 ? head_entry_bytes(config) : 0)) return key;
     }
   }
   return Error{Errc::mismatch, path.string() + " belongs to another model" + way_out};

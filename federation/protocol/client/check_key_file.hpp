@@ -2,8 +2,8 @@
 // The check key of a hospital that holds only its part of a model. Numbers are little-endian:
 //
 //   "HPCK", version (u32), fingerprint of the weights
-//   for each matrix, the head last: hash of the row scales, then for each direction two norms
-//                                   (f64) and the words of crypto::CheckVectors (i32)
+//   for each matrix: hash of the row scales, then for each direction two norms (f64)
+//                    and the words of crypto::CheckVectors (i32)
 //   SHA-256 of all that, so that a damaged file is never blamed on the server
 
 #include <filesystem>
@@ -12,11 +12,11 @@
 
 namespace hippocrypt::protocol {
 
-inline constexpr std::uint32_t check_key_version = 1;
+inline constexpr std::uint32_t check_key_version = 2;
 /// Its name in the folder of a hospital's part.
 inline constexpr const char* check_key_name = "check.key";
 
-/// Replaces the file by one that only its owner may read. The key must have the head. Errors: io.
+/// Replaces the file by one that only its owner may read. Errors: io.
 Status save_check_key(const std::filesystem::path& path, const CheckKey& key,
                       const Hash256& weights);
 

@@ -59,7 +59,7 @@ Status EncryptedOracle::calibrate(const std::function<Status()>& work) {
 }
 
 Result<Matrix> EncryptedOracle::scaled_product(const TileKind& kind, ConstMatrixView x) {
-  if (gains_.empty() || !model::is_of_block(kind.site.group)) return product(kind, x);
+  if (gains_.empty() || model::is_composed(kind.site.group)) return product(kind, x);
   if (!is_calibrating_) return checked_product(kind, x);
   HIPPOCRYPT_TRY(Matrix y, product(kind, x));
   const double reach = gain_margin * largest_reach(x, y, decryption(kind).row_scale);

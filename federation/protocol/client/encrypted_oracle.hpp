@@ -50,7 +50,7 @@ class EncryptedOracle final : public model::LinearOracle {
   static constexpr std::size_t rounded_capacity = std::numeric_limits<std::size_t>::max();
 
   struct Options {
-    /// Every call (one of forward_blocks() too) sends ceil(capacity_tokens / tile_tokens) full
+    /// Every call sends ceil(capacity_tokens / tile_tokens) full
     /// tiles. 0: as many tiles as the input needs, the last one partial. That shows the number of
     /// tokens: only for what is not private. See also rounded_capacity.
     std::size_t capacity_tokens = 0;
@@ -79,7 +79,7 @@ class EncryptedOracle final : public model::LinearOracle {
 
   /// As in model::LinearOracle, and out_of_range (an unknown site, more tokens than the capacity,
   /// no tokens when the capacity is 0), unsupported and limit_exceeded (a peer's frame),
-  /// unsupported (the head, where the server does not offer it), and whatever Errc the server's
+  /// and whatever Errc the server's
   /// error_reply names. Nothing is sent when x is refused. A failed call may have sent some of its
   /// tiles: it is safe to call again, as every tile gets a fresh secret. When the server has
   /// replaced its masks, the setup is fetched again and the call repeated. Streamed hints can
@@ -96,10 +96,7 @@ class EncryptedOracle final : public model::LinearOracle {
     held_hints_ = {};
   }
 
-  /// A block is a tile. When the setup has been fetched again, it goes on with the tile that is
-  /// due.
-  Status forward_blocks(model::LinearSite site, ConstMatrixView x, const ColumnSink& sink) override;
-  /// The exact adjoint of the quantised forward; not for the head (unsupported): row scales are
+  /// The exact adjoint of the quantised forward: row scales are
   /// applied before encryption.
   Result<Matrix> backward(model::LinearSite site, ConstMatrixView dy) override;
   /// Within `work`, zeros are sent in place of each column that is not finite, and its product is
@@ -149,10 +146,7 @@ class EncryptedOracle final : public model::LinearOracle {
   crypto::LanePolysView hints_at_hand(const TileKind& kind) const;
   std::future<Exchanged> launch_exchange(const PendingTile& tile, bool on_a_thread);
 
-  Status check_site(model::LinearSite site) const;
   Status check_input(model::LinearSite site, std::size_t rows_wanted, ConstMatrixView x) const;
-  using Sender = std::function<Status(const FiniteInput& input)>;
-  Status call(const TileKind& kind, ConstMatrixView x, const Sender& send);
   Result<Matrix> call_product(const TileKind& kind, ConstMatrixView x);
   Status conclude(Status status);
 

@@ -63,7 +63,7 @@ std::vector<HintStore::Entry> HintStore::wanted(const ServerSetup& setup) const 
                        crypto::lane_polys_words(product.outputs, setup.params().ring_dim()),
                        options_.folder / (to_hex(product.hint_sha256) + suffix),
                        std::ranges::find(needed, kind) != needed.end(),
-                       products.is_stored(kind.site.block, kind.site == model::head_site)});
+                       products.is_stored(kind.site.block)});
   }
   std::stable_partition(entries.begin(), entries.end(),
                         [](const Entry& entry) { return entry.is_needed; });

@@ -10,15 +10,6 @@
 
 namespace hippocrypt::protocol {
 
-Status EncryptedOracle::check_site(model::LinearSite site) const {
-  if (setup_->contains(site)) return {};
-  if (site == model::head_site) {
-    return Error{Errc::unsupported,
-                 "the server does not offer the output head; start it with a blind head too"};
-  }
-  return Error{Errc::out_of_range, "the model has no layer " + std::to_string(site.block)};
-}
-
 Status EncryptedOracle::check_input(model::LinearSite site, std::size_t rows_wanted,
                                     ConstMatrixView x) const {
   if (x.rows() != rows_wanted) {
@@ -45,40 +36,10 @@ Result<Matrix> EncryptedOracle::backward(model::LinearSite site, ConstMatrixView
   return call_product({site, Direction::backward}, dy);
 }
 
-Status EncryptedOracle::forward_blocks(model::LinearSite site, ConstMatrixView x,
-                                       const ColumnSink& sink) {
-  const TileKind kind{site, Direction::forward};
-  return call(kind, x, [&](const FiniteInput& input) {
-    return run_tiles(kind, input.values, [&](PendingTile& tile, std::size_t begin) -> Status {
-      const std::size_t first = std::min(begin, x.cols());
-      const std::size_t real = std::min(tile.token_scale.size(), x.cols() - first);
-      Matrix y = Matrix::for_overwrite(setup_->product(kind).outputs, real);
-      HIPPOCRYPT_TRY_VOID(finish_tile(tile, 0, y));
-      if (real == 0) return Ok{};
-      input.mark(y.view(), first, options_.threads);
-      return sink(first, y);
-    });
-  });
-}
-
 Result<Matrix> EncryptedOracle::call_product(const TileKind& kind, ConstMatrixView x) {
-  Matrix y;
-  const auto send = [&](const FiniteInput& input) -> Status {
-    HIPPOCRYPT_TRY(y, scaled_product(kind, input.values));
-    input.mark(y.view(), 0, options_.threads);
-    return {};
-  };
-  HIPPOCRYPT_TRY_VOID(call(kind, x, send));
-  return y;
-}
-
-/// Gives `send` what is to be encrypted for x.
-Status EncryptedOracle::call(const TileKind& kind, ConstMatrixView x, const Sender& send) {
-  if (!verdict_) return verdict_;
-  HIPPOCRYPT_TRY_VOID(check_site(kind.site));
-  if (kind == TileKind{model::head_site, Direction::backward}) {
-    return Error{Errc::unsupported, "the server has no backward product of the output head"};
-  }
+  HIPPOCRYPT_TRY_VOID(verdict_);
+  if (!setup_->contains(kind.site))
+    return Error{Errc::out_of_range, "the model has no layer " + std::to_string(kind.site.block)};
   HIPPOCRYPT_TRY_VOID(check_input(kind.site, setup_->product(kind).inputs, x));
   std::span<const float> scale;
   if (kind.direction == Direction::backward) scale = setup_->at(kind.site).row_scale;
@@ -86,11 +47,14 @@ Status EncryptedOracle::call(const TileKind& kind, ConstMatrixView x, const Send
   const FiniteInput input{x, scale, options_.threads, limit};
   if (!is_whole_) HIPPOCRYPT_TRY_VOID(input.check());
   if (spot_checks_) spot_checks_->begin(has_fixed_capacity() || is_calibrating_);
-  Status status = send(input);
+  Result<Matrix> y = scaled_product(kind, input.values);
+  if (y) input.mark(y->view(), options_.threads);
+  Status status = y ? Status{} : y.error();
   if (status && spot_checks_) status = spot_checks_->ask();
   if (status && listener_)
     status = listener_(static_cast<double>(x.rows() * setup_->product(kind).outputs));
-  return status && is_whole_ ? status : conclude(std::move(status));
+  if (!status || !is_whole_) HIPPOCRYPT_TRY_VOID(conclude(std::move(status)));
+  return y;
 }
 
 Status EncryptedOracle::run_whole(const std::function<Status()>& work) {

@@ -83,9 +83,9 @@ Status FiniteInput::check() const {
                "diverged; go back to an earlier checkpoint or lower the learning rate"};
 }
 
-void FiniteInput::mark(MatrixView y, std::size_t first, std::size_t threads) const {
-  HIPPOCRYPT_CHECK(first + y.cols() <= replaced.size());
-  overwrite(y, std::span{replaced}.subspan(first, y.cols()), nan_bits, threads);
+void FiniteInput::mark(MatrixView y, std::size_t threads) const {
+  HIPPOCRYPT_CHECK(y.cols() <= replaced.size());
+  overwrite(y, std::span{replaced}.first(y.cols()), nan_bits, threads);
 }
 
 ConstMatrixView padded_columns(ConstMatrixView x, std::size_t begin, std::size_t width,

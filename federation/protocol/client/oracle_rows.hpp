@@ -27,8 +27,8 @@ struct FiniteInput {
 
   /// Errors: not_finite (a column was replaced).
   Status check() const;
-  /// Writes NaN into the products of the replaced columns; y begins at column `first`.
-  void mark(MatrixView y, std::size_t first, std::size_t threads) const;
+  /// Writes NaN into the products of the replaced columns.
+  void mark(MatrixView y, std::size_t threads) const;
 
   Matrix values;
   std::vector<std::uint32_t> replaced;  ///< for each column: all bits set, or none

@@ -63,7 +63,7 @@ Status EncryptedOracle::decrypt_in_parts(const StartedTile& started, const Answe
     const MatrixView part = buffer.view().row_block(0, rows);
     HIPPOCRYPT_TRY_VOID(
         decrypt_rows(decryption(started.kind), answer, first, {words, rows, ring_dim}, part));
-    started.input.mark(part, 0, options_.threads);
+    started.input.mark(part, options_.threads);
     sink(first, part);
   }
   release_mapped_pages(raw_bytes(hints.words()));

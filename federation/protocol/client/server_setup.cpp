@@ -18,8 +18,7 @@ Error table_mismatch(const std::string& what) {
                               "; use the same model on server and client"};
 }
 
-/// The blocks of the table, which must be whole, in their order and start with `first`, the head
-/// last.
+/// The blocks of the table, which must be whole, in their order and start with `first`.
 Result<BlockRange> check_shapes(const SetupContents& reply, const model::ModelConfig& config,
                                 std::uint32_t first) {
   const std::size_t groups = model::linear_group_count;
@@ -27,17 +26,15 @@ Result<BlockRange> check_shapes(const SetupContents& reply, const model::ModelCo
   const std::size_t composed = 2 * config->blocks - 1;
   const bool has_composed = first == 0 &&
                             reply.sites.size() >= groups * config->blocks + composed &&
-                            reply.sites[groups * config->blocks].group > head_group;
-  const std::size_t others = reply.sites.size() - (has_composed ? composed : 0);
-  const bool has_head = first == 0 && others % groups == 1;
-  const std::size_t count = others - (has_head ? 1 : 0);
+                            !reply.sites[groups * config->blocks].has_backward();
+  const std::size_t count = reply.sites.size() - (has_composed ? composed : 0);
   const auto blocks = static_cast<std::uint32_t>(count / groups);
   if (count % groups != 0 || blocks == 0 || blocks > config->blocks - first) {
     return table_mismatch(std::to_string(reply.sites.size()) + " sites, but " +
                           std::to_string(config->blocks - first) + " layers of " +
                           std::to_string(groups) + " from layer " + std::to_string(first));
   }
-  const auto order = model::linear_sites(first, blocks, {has_composed, has_head});
+  const auto order = model::linear_sites(first, blocks, {has_composed});
   for (std::size_t i = 0; i < reply.sites.size(); ++i) {
     const SiteEntry& site = reply.sites[i];
     const model::LinearSite wanted = order[i];
@@ -153,7 +150,7 @@ Result<ServerSetup::Part> ServerSetup::parse_part(SharedBytes frame, const crypt
     const SiteLayout& ranges = layout.sites[i];
     HIPPOCRYPT_TRY(site.forward.hints,
                    hints_of(site.forward, view.body, ranges.forward_hints, ring_dim));
-    if (!model::is_of_block(site.id.group)) continue;
+    if (model::is_composed(site.id.group)) continue;
     HIPPOCRYPT_TRY(site.backward.hints,
                    hints_of(site.backward, view.body, ranges.backward_hints, ring_dim));
   }
@@ -239,9 +236,6 @@ ServerSetup::ServerSetup(std::vector<Part> parts, const crypto::Params& params,
   for (Part& part : parts_) {
     for (const ServerSite& site : std::exchange(part.sites, {})) sites_.push_back(site);
   }
-  // The head is the first part's last site, and becomes the model's last.
-  std::stable_partition(sites_.begin(), sites_.end(),
-                        [](const ServerSite& site) { return site.id != model::head_site; });
 }
 
 std::vector<TileKind> ServerSetup::kinds(const NeededProducts& needed) const {

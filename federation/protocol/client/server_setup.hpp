@@ -54,7 +54,7 @@ struct ServerSite {
   model::LinearSite id{};
   std::span<const float> row_scale;  ///< out numbers, finite, at least 0
   SiteProduct forward;               ///< W
-  SiteProduct backward;              ///< Wᵀ; none, of 0 by 0, for the head
+  SiteProduct backward;              ///< Wᵀ; none, of 0 by 0, for a composed matrix
 
   SiteProduct& product(Direction direction) {
     return direction == Direction::forward ? forward : backward;
@@ -124,9 +124,8 @@ class ServerSetup {
   /// their first use, because backward products need twice as many as forward ones.
   crypto::LanePolysView masks(const TileKind& kind) const;
 
-  /// In the order of the model; the head, where it is offered, comes last.
+  /// In the order of the model.
   const std::vector<ServerSite>& sites() const { return sites_; }
-  /// The head is contained where the server of block 0 offers it.
   bool contains(model::LinearSite site) const;
   /// The site must be contained.
   const ServerSite& at(model::LinearSite site) const;
@@ -152,7 +151,7 @@ class ServerSetup {
     BlockRange blocks;
     Hash256 model_fingerprint;
     crypto::MaskNonce nonce;
-    std::vector<ServerSite> sites;  ///< block by block, then the head if offered; moved to sites_
+    std::vector<ServerSite> sites;  ///< block by block; moved to sites_
     mutable std::optional<crypto::LanePolys> forward_masks = {}, all_masks = {};
   };
   static Result<Part> parse_part(SharedBytes frame, const crypto::Params& expected,

@@ -8,8 +8,7 @@
 
 namespace hippocrypt::protocol {
 
-/// Both ends included; by default all blocks. Whoever holds block 0 holds the output head too, if
-/// the model offers it: its products are addressed to block 0.
+/// Both ends included; by default all blocks.
 struct BlockRange {
   std::uint32_t first = 0;
   std::uint32_t last = std::numeric_limits<std::uint32_t>::max();

@@ -48,10 +48,6 @@ Status check_direction(Direction direction) {
                                        std::to_string(static_cast<int>(direction))};
 }
 
-std::size_t most_rows(std::uint8_t group) {
-  return group == head_group ? max_head_rows : max_features;
-}
-
 Status check_tile(Scheme scheme, Direction direction, std::size_t tokens) {
   HIPPOCRYPT_TRY_VOID(check_direction(direction));
   return check_range("the tokens of a tile", tokens,
@@ -104,13 +100,13 @@ std::size_t ProductReply::body_bytes() const {
 Status ProductReply::validate() const {
   const bool is_packed_width = crypto::WireFormat{.download_bits = bits}.is_known();
   HIPPOCRYPT_TRY_VOID(check_bits(scheme, bits, is_packed_width));
-  HIPPOCRYPT_TRY_VOID(check_range("the features of a reply", out, most_rows(ids.group)));
+  HIPPOCRYPT_TRY_VOID(check_range("the features of a reply", out, max_features));
   return check_tile(scheme, ids.direction, tokens);
 }
 
 Status LowBits::validate() const {
   HIPPOCRYPT_TRY_VOID(check_bits(Scheme::packed, bits, bits >= 4 && bits <= 16));
-  HIPPOCRYPT_TRY_VOID(check_range("the rows of low bits", rows, most_rows(ids.group)));
+  HIPPOCRYPT_TRY_VOID(check_range("the rows of low bits", rows, max_features));
   return check_tile(Scheme::packed, ids.direction, tokens);
 }
 
@@ -157,7 +153,7 @@ Status SetupContents::validate() const {
                                            " sites; the limit is " + std::to_string(max_sites)};
   }
   for (const SiteEntry& site : sites) {
-    HIPPOCRYPT_TRY_VOID(check_range("the rows of a site", site.out, most_rows(site.group)));
+    HIPPOCRYPT_TRY_VOID(check_range("the rows of a site", site.out, max_features));
     HIPPOCRYPT_TRY_VOID(check_range("the columns of a site", site.in, max_features));
     HIPPOCRYPT_TRY_VOID(check_bounds(site.forward_bounds, site.in));
     HIPPOCRYPT_TRY_VOID(check_bounds(site.backward_bounds, site.has_backward() ? site.out : 0));

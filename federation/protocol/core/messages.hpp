@@ -21,8 +21,8 @@ enum class Scheme : std::uint8_t { packed = 0, scalar = 1 };
 /// What a body's `bits` are in the scalar scheme.
 inline constexpr std::uint8_t scalar_bits = 32;
 
-/// The group of the output head, model::LinearGroup::head; with block 0.
-inline constexpr std::uint8_t head_group = 4;
+/// The groups of a block come first in model::LinearGroup, and the composed ones after them.
+inline constexpr std::uint8_t block_groups = 4;
 
 /// What a request and its reply must agree on.
 struct ProductIds {
@@ -64,7 +64,7 @@ struct ProductRequest {
 struct ProductReply {
   static constexpr MessageType message_type = MessageType::product_reply;
   ProductIds ids;
-  std::uint32_t out = 0;  ///< of the head up to max_head_rows
+  std::uint32_t out = 0;
   std::uint32_t tokens = 0;
   std::uint8_t bits = 16;  ///< of a value: WireFormat::download_bits
   Scheme scheme = Scheme::packed;
@@ -158,7 +158,7 @@ struct SiteBounds {
   }
 };
 
-/// One stacked matrix W (out, in) of the model. The head and composed matrices have no backward
+/// One stacked matrix W (out, in) of the model. Composed matrices have no backward
 /// product: backward bounds and hash are 0, and there are no hints. In a setup table, a hash is
 /// also 0 until the server has computed it, which a request for the hints makes it do.
 struct SiteEntry {
@@ -171,8 +171,7 @@ struct SiteEntry {
   Hash256 forward_sha256{};    ///< of the out hints of W, as crypto::LanePolys lays them out
   Hash256 backward_sha256{};   ///< of the in hints of Wᵀ
 
-  bool is_head() const { return group == head_group; }
-  bool has_backward() const { return group < head_group; }
+  bool has_backward() const { return group < block_groups; }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(block, group, out, in, forward_bounds, backward_bounds, forward_sha256,

@@ -17,13 +17,11 @@ struct NeededProducts {
 
   static NeededProducts forward_only(bool composed) { return {UINT32_MAX, UINT32_MAX, composed}; }
 
-  bool is_stored(std::uint32_t block, bool is_head) const {
-    return is_head || block >= first_stored;
-  }
+  bool is_stored(std::uint32_t block) const { return block >= first_stored; }
   bool has_backward() const { return first_backward < layers; }
   bool has(std::uint32_t block, std::uint8_t group, Direction direction) const {
-    if (block >= layers || (group > head_group && !composed)) return false;
-    return direction == Direction::forward || (group < head_group && block >= first_backward);
+    if (block >= layers || (group >= block_groups && !composed)) return false;
+    return direction == Direction::forward || (group < block_groups && block >= first_backward);
   }
 };
 

@@ -27,8 +27,7 @@ SetupLayout lay_out_setup(const std::vector<SiteEntry>& sites, std::size_t ring_
   layout.sites.reserve(sites.size());
   std::size_t end = 0;
   for (const SiteEntry& site : sites) {
-    HIPPOCRYPT_CHECK(site.out <= (site.is_head() ? max_head_rows : max_features));
-    HIPPOCRYPT_CHECK(site.in <= max_features);
+    HIPPOCRYPT_CHECK(site.out <= max_features && site.in <= max_features);
     SiteLayout ranges;
     ranges.row_scales = take(end, std::size_t{site.out} * sizeof(float));
     ranges.forward_hints = take(end, hint_bytes(site.out, ring_dim));

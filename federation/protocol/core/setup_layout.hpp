@@ -21,7 +21,7 @@ struct BodyRange {
 struct SiteLayout {
   BodyRange row_scales;      ///< out numbers, float32
   BodyRange forward_hints;   ///< out polynomials, as crypto::LanePolys lays them out
-  BodyRange backward_hints;  ///< in polynomials; none for the head
+  BodyRange backward_hints;  ///< in polynomials; none for a composed matrix
 };
 
 struct SetupLayout {
@@ -30,8 +30,8 @@ struct SetupLayout {
 };
 
 /// Of a setup reply: for each site in turn the row scales, the forward hints and the backward
-/// hints, each starting at a multiple of body_alignment. Shapes must be at most max_features (rows
-/// of the head: max_head_rows), and the sites at most max_sites, so that nothing can overflow.
+/// hints, each starting at a multiple of body_alignment. Shapes must be at most max_features,
+/// and the sites at most max_sites, so that nothing can overflow.
 SetupLayout lay_out_setup(const std::vector<SiteEntry>& sites, std::size_t ring_dim);
 
 /// Of a setup table: the same without hints.

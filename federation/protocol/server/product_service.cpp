@@ -27,8 +27,7 @@ Status check_answer(std::size_t size_bytes) {
 Result<const crypto::PackedWeights*> matrix_of(ServedMatrices& matrices, std::size_t site,
                                                const ProductIds& ids, std::size_t features) {
   if (ids.direction == Direction::backward && !matrices.sites()[site].has_backward()) {
-    const std::string what = ids.group == head_group ? "the output head" : "a composed matrix";
-    return Error{Errc::unsupported, what + " has no backward product"};
+    return Error{Errc::unsupported, "a composed matrix has no backward product"};
   }
   HIPPOCRYPT_TRY(const auto* const weights, matrices.weights({site, ids.direction}));
   if (features == weights->in()) return weights;

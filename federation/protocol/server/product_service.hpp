@@ -23,7 +23,7 @@ class ProductService final : public FrameService {
   /// Product requests get a product_reply, setup requests a setup_reply or a
   /// setup_table, hint requests a hint_reply, requests for low bits a low_bits_reply; anything else
   /// an error_reply with malformed, unsupported, limit_exceeded (the frame itself), mismatch
-  /// (fingerprints, features, bits), unsupported (a scheme that is not offered, the head's backward
+  /// (fingerprints, features, bits), unsupported (a scheme that is not offered, a composed backward
   /// product), limit_exceeded (an answer larger than a message), stale (masks that have been
   /// replaced), out_of_range (site, direction, tokens, words), not_found (a block that another
   /// server holds) or unavailable (out of memory).

@@ -7,10 +7,9 @@
 namespace hippocrypt::protocol {
 namespace {
 
-static_assert(head_group == static_cast<std::uint8_t>(model::LinearGroup::head));
+static_assert(block_groups == model::linear_group_count);
 
 std::string describe(model::LinearSite site) {
-  if (site == model::head_site) return "the output head";
   return "layer " + std::to_string(site.block) + ", " + model::to_string(site.group);
 }
 
@@ -25,24 +24,20 @@ Result<std::vector<SiteEntry>> served_sites(const model::ModelConfig& config,
   }
   const std::vector<model::LinearSite> sites =
       model::linear_sites(range.first, range.count(),
-                          {.composed = offered.composed && range.count() == config->blocks,
-                           .head = offered.head && range.first == 0});
+                          {.composed = offered.composed && range.count() == config->blocks});
   if (sites.size() > max_sites) {
-    const std::size_t heads = sites.back() == model::head_site ? 1 : 0;
     const std::size_t a_block = (sites.size() + 1) / range.count();
     return Error{Errc::limit_exceeded, "a model may have at most " +
-                                           std::to_string((max_sites - heads) / a_block) +
-                                           " layers, not " + std::to_string(config->blocks)};
+                                           std::to_string(max_sites / a_block) + " layers, not " +
+                                           std::to_string(config->blocks)};
   }
   std::vector<SiteEntry> table;
   for (const model::LinearSite site : sites) {
     const std::size_t out = config.out_features(site.group), in = config.in_features(site.group);
-    const std::size_t most_out = site == model::head_site ? max_head_rows : max_features;
-    if (out > most_out || in > max_features) {
-      return Error{Errc::limit_exceeded,
-                   describe(site) + " is larger than " +
-                       std::to_string(out > most_out ? most_out : max_features) +
-                       " features, the most that a message can carry"};
+    if (out > max_features || in > max_features) {
+      return Error{Errc::limit_exceeded, describe(site) + " is larger than " +
+                                             std::to_string(max_features) +
+                                             " features, the most that a message can carry"};
     }
     SiteEntry& entry = table.emplace_back();
     entry.block = site.block;

@@ -1,5 +1,5 @@
-#include "app/planning/placement/server_probe.hpp"
 #include "app/preflight/model_checks.hpp"
+#include "app/planning/placement/server_probe.hpp"
 
 #include <gtest/gtest.h>
 
@@ -69,8 +69,7 @@ TEST(ModelChecksTest, NamesItsOwnModelAsAServerDoes) {
   config.model.path = std::filesystem::path{in_source("data/model")};
   const auto plain = own_fingerprint(config).value();
   EXPECT_EQ(own_fingerprint(config).value(), plain);
-  config.encryption.blind_head = true;
-  EXPECT_NE(own_fingerprint(config).value(), plain);
+  EXPECT_NE(own_fingerprint(config, true).value(), plain);
   config.model.path = "nowhere";
   EXPECT_FALSE(own_fingerprint(config).has_value());
 }

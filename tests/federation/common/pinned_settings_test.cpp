@@ -119,7 +119,7 @@ encryption.train_tiles = 4
 encryption.eval_tiles = 3
 encryption.tile_tokens = 64
 encryption.exact_channels = 33
-encryption.blind_head = true
+encryption.blind_head = false
 )";
 
 TEST(PinnedSettingsTest, ACheckpointHoldsTheseInThisOrder) {

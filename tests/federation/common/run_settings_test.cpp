@@ -43,8 +43,6 @@ TEST(RunSettingsTest, NamesTheKeyThatChangedAndBothValues) {
                     "privacy.final_noise_multiplier"));
   EXPECT_TRUE(
       names(complaint([](auto& c) { c.encryption.train_tiles = 9; }), "encryption.train_tiles"));
-  EXPECT_TRUE(
-      names(complaint([](auto& c) { c.encryption.blind_head = true; }), "encryption.blind_head"));
   EXPECT_TRUE(names(complaint([](auto& c) { c.encryption.exact_channels = 7; }),
                     "encryption.exact_channels"));
   EXPECT_TRUE(names(complaint([](auto& c) { c.training.schedule = ScheduleKind::cosine; }),

@@ -39,18 +39,18 @@ TEST_F(ConvertedModelTest, ItHasWhatTheModelInFloat32Gives) {
                        .ffn = 49,
                        .max_context = 32,
                        .tied_head = false});
-  options.offered = {true, true};
+  options.offered = {true};
   ClientWeights client;
   const auto made = open_converted_model(place, whole.config, options, {}, client).value();
   EXPECT_EQ(made.part.weights, model_fingerprint(whole, false));
-  EXPECT_EQ(made.frozen.fingerprint, model_fingerprint(whole, true));
+  EXPECT_EQ(made.part.weights_with_head, model_fingerprint(whole, true));
+  EXPECT_EQ(made.frozen.fingerprint, made.part.weights);
   EXPECT_EQ(made.identity, model_identity(made.part.weights, whole.client));
   EXPECT_EQ(identity_with_tables(made.part.weights, client), made.identity);
   const ChannelResiduals residuals = find_channel_residuals(whole, 2, 1).value();
   EXPECT_EQ(made.part.residuals[2][3].channels, residuals[2][3].channels);
   EXPECT_TRUE(std::ranges::equal(made.part.residuals[2][3].values.values(),
                                  residuals[2][3].values.values()));
-  offer_head(whole);
   ASSERT_TRUE(offer_composed(whole, 1));
   for (const LinearSite site : linear_sites(0, 3, options.offered)) {
     const QuantizedMatrix wanted = quantize_rows(whole.base.at(site)).value();

@@ -55,11 +55,7 @@ TEST(OpenWeights, NamesWeightsWithoutHoldingThem) {
     const auto path = reference_path(name);
     HIPPOCRYPT_NEED_REFERENCE(path);
     Model model = open_weights(path.string()).value();
-    for (const bool with_head : {false, true}) {
-      if (with_head) offer_head(model);
-      const Hash256 wanted = model_fingerprint(model.config, model.base);
-      EXPECT_EQ(open_fingerprint(path.string(), with_head).value(), wanted) << name;
-    }
+    EXPECT_NE(model_fingerprint(model, true), model_fingerprint(model.config, model.base));
     for (const bool with_head : {false, true}) {
       EXPECT_EQ(open_fingerprint(path.string(), with_head).value(),
                 model_fingerprint(model, with_head));

@@ -40,7 +40,6 @@ std::vector<T> convert_vector(const std::vector<float>& from) {
 template <class T>
 BaseWeightsT<T> convert_base(const BaseWeights& weights) {
   BaseWeightsT<T> out;
-  out.head = convert_matrix<T>(weights.head);
   out.blocks.resize(weights.blocks.size());
   for (std::size_t b = 0; b < weights.blocks.size(); ++b) {
     for (std::size_t g = 0; g < linear_group_count; ++g) {
