@@ -1,24 +1,30 @@
 #pragma once
-// Stored bytes that end with their own SHA-256. That reveals damage, but not a deliberate change.
+// Detects damage to gigabytes of cached data at the speed of memory, where SHA-256 takes seconds
+// for each. It is Fletcher's sum over 64-bit words, and no defence against an attacker.
 
-#include <algorithm>
-#include <optional>
+#include <array>
+#include <cstdint>
 
-#include "base/sha256.hpp"
+#include "base/bytes.hpp"
 
 namespace hippocrypt {
 
-inline Bytes with_checksum(Bytes content) {
-  content.append_range(sha256(content));
-  return content;
-}
+using Checksum = std::array<std::uint64_t, 2>;
 
-/// Returns the bytes before the checksum, or nothing if that does not match them.
-inline std::optional<ByteView> checked_content(ByteView bytes) {
-  if (bytes.size() < sizeof(Hash256)) return std::nullopt;
-  const ByteView content = bytes.first(bytes.size() - sizeof(Hash256));
-  if (!std::ranges::equal(sha256(content), bytes.subspan(content.size()))) return std::nullopt;
-  return content;
-}
+/// Takes bytes in pieces of any size. A last, partial word is filled with zeros.
+class ChecksumBuilder {
+ public:
+  void add(ByteView bytes);
+  Checksum finish() const;
+
+ private:
+  void add_words(ByteView bytes);
+
+  Checksum sums_{1, 0};
+  Bytes partial_;
+};
+
+/// Mapped pages are released as they have been read.
+Checksum checksum_of(ByteView bytes);
 
 }  // namespace hippocrypt

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
-#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/format_version.hpp"
+#include "base/trailing_hash.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -31,7 +31,7 @@ Status RunStore::save_global(std::uint32_t round, const std::vector<float>& valu
   writer.write(round);
   writer.write(std::uint64_t{values.size()});
   writer.append(raw_bytes(values));
-  return write_file_atomically(file_of(round), with_checksum(std::move(writer).take()));
+  return write_file_atomically(file_of(round), with_hash(std::move(writer).take()));
 }
 
 void RunStore::forget_other_globals(std::uint32_t round) const {

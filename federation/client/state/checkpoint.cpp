@@ -1,8 +1,8 @@
 #include "federation/client/state/checkpoint.hpp"
 
 #include "base/byte_reader.hpp"
-#include "base/checksum.hpp"
 #include "base/format_version.hpp"
+#include "base/trailing_hash.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -120,7 +120,7 @@ Bytes encode(const Checkpoint& checkpoint) {
   write_floats(writer, checkpoint.values);
   write_optimizer(writer, checkpoint.optimizer);
   writer.write(checkpoint.clip);
-  return with_checksum(std::move(writer).take());
+  return with_hash(std::move(writer).take());
 }
 
 Result<Checkpoint> decode_checkpoint(ByteView bytes, const std::string& source) {

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
-#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
+#include "base/trailing_hash.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -28,7 +28,7 @@ Bytes head_of(const RoundState& state) {
   writer.write(state.rounds_sat_out);
   writer.write(std::uint64_t{state.local.size()});
   writer.append(state.local);
-  return with_checksum(std::move(writer).take());
+  return with_hash(std::move(writer).take());
 }
 
 Result<RoundState> read_head(ByteReader& reader, const std::string& source) {

@@ -10,9 +10,9 @@
 #include <optional>
 
 #include "base/byte_reader.hpp"
-#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
+#include "base/trailing_hash.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -30,7 +30,7 @@ Bytes head_of(const Hash256& run, std::uint64_t first_step) {
   writer.write(journal_version);
   writer.append(run);
   writer.write(first_step);
-  return with_checksum(std::move(writer).take());
+  return with_hash(std::move(writer).take());
 }
 
 struct JournalHead {
