@@ -1,15 +1,17 @@
 #include "app/settings/planned_count.hpp"
 
 #include "app/settings/load_config.hpp"
+#include "federation/adapter/adapter_record.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::app {
-namespace {
 
 std::string training_name(const Document& settings) {
   return settings.root()["run"]["name"].value_or(federation::RunConfig{}.name);
 }
+
+namespace {
 
 std::string count_name(const Document& settings) { return "count-" + training_name(settings); }
 
@@ -32,6 +34,24 @@ std::vector<std::string> next_run_overrides(const Document& settings,
     is_due = !record || record->status != federation::RunStatus::finished;
   }
   return is_due ? count_overrides(settings) : std::vector<std::string>{};
+}
+
+std::vector<federation::Setting> rules_of_count(const Document& settings,
+                                                const std::filesystem::path& runs) {
+  const auto count = federation::newest_run_of(runs, count_name(settings));
+  if (!count || settings.find("adapter.start") != nullptr) return {};
+  const auto record = federation::read_adapter_record(*count);
+  if (!record || !*record) return {};
+  const task::TaskConfig& task = (*record)->task;
+  if (settings.root()["task"]["type"] != task.type) return {};
+  std::vector<federation::Setting> rules;
+  for (const auto& [key, is_first] :
+       {std::pair{"task.reading", task.writes_answers() && task.reading == 1},
+        {"task.structure", task.tagging == task::Tagging::mentions && task.structure == 1},
+        {"task.matching", task.matching == 1}}) {
+    if (is_first && settings.find(key) == nullptr) rules.push_back({key, "1"});
+  }
+  return rules;
 }
 
 Result<federation::FederationConfig> read_planned_count(Document settings,

@@ -7,9 +7,12 @@
 #include <vector>
 
 #include "app/settings/document.hpp"
-#include "federation/common/federation_config.hpp"
+#include "federation/common/run_settings.hpp"
 
 namespace hippocrypt::app {
+
+/// Returns the name that the settings give their run.
+std::string training_name(const Document& settings);
 
 /// Returns the overrides that turn the settings into those of their count; none if none is planned.
 std::vector<std::string> count_overrides(const Document& settings);
@@ -19,6 +22,11 @@ std::vector<std::string> count_overrides(const Document& settings);
 std::vector<std::string> next_run_overrides(const Document& settings,
                                             const std::filesystem::path& runs,
                                             const std::string& named);
+
+/// Returns the rules whose first version the count in `runs` has used, although the settings leave
+/// them open. The training keeps them, because the hospitals have consented to both runs at once.
+std::vector<federation::Setting> rules_of_count(const Document& settings,
+                                                const std::filesystem::path& runs);
 
 /// Reads the planned count, after `more` overrides. Errors: those of read_federation, such as a
 /// budget that does not cover both runs.

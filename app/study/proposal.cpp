@@ -11,6 +11,7 @@
 #include "app/preflight/site_preflight.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
+#include "app/records/runs/begun_settings.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/network/status_request.hpp"
 #include "app/settings/planned_count.hpp"
@@ -303,9 +304,13 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
   HIPPOCRYPT_TRY(Document settings, own_settings(offer, party, own.root(), choices));
   const bool is_hospital = party.role == net::Role::hospital;
   Proposal proposal{std::move(offer), std::move(party), std::move(site), std::move(settings)};
-  HIPPOCRYPT_TRY(proposal.config,
-                 read_federation(proposal.settings, is_hospital ? federation::PartyRole::hospital
-                                                                : federation::PartyRole::server));
+  std::vector<federation::Setting> begun;
+  if (const auto sections = read_hospital_sections(proposal.site); is_hospital && sections)
+    begun = begun_study_settings(proposal.settings, sections->folder);
+  HIPPOCRYPT_TRY(proposal.config, read_federation(proposal.settings,
+                                                  is_hospital ? federation::PartyRole::hospital
+                                                              : federation::PartyRole::server,
+                                                  begun));
   const auto& privacy = proposal.config.privacy;
   const auto& encryption = proposal.config.encryption;
   const bool protects = privacy.ledger == federation::LedgerPlace::dataset &&

@@ -5,6 +5,7 @@
 #include "actors/processes/roster_consent.hpp"
 #include "app/common/quantities.hpp"
 #include "app/provision/show.hpp"
+#include "app/records/runs/begun_settings.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "app/settings/network/status_request.hpp"
 #include "app/settings/site_config.hpp"
@@ -112,7 +113,7 @@ void add_roster(const federation::SiteFile& site, StatusView& view) {
   if (!settings || (!asks_for_shared_noise(settings->root()) &&
                     settings->find("hospital.0.public_key") == nullptr))
     return;
-  const auto config = load_federation_of(site);
+  const auto config = config_of_site(site);
   if (!config) return;
   if (config->shares_noise()) view.needed = config->noise_sharing().contributors;
   const auto fingerprint =

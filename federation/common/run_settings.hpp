@@ -29,6 +29,7 @@ inline constexpr const char* start_weights_key = "adapter.start (its weights)";
 inline constexpr const char* frozen_factor_key = "adapter.frozen_factor";
 /// The key of the noise multiplier of a private evaluation, which no file can give.
 inline constexpr const char* evaluation_noise_key = "evaluation.epsilon (its noise)";
+inline constexpr const char* evaluation_count_key = "evaluation.epsilon (its evaluations)";
 
 /// Of the hospital `index`. Left out: what may change from one day to the next without changing
 /// what is learned (budgets, threads, paths, logging, the ciphertexts' parameters).

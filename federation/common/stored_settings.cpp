@@ -70,7 +70,7 @@ class Restoration {
 
   /// If the list covers the section, a row of Use::result_if_set that it lacks had its default.
   template <class Section>
-  void restore(const std::string& name, Section& section, bool is_covered = true) {
+  void restore(const std::string& name, Section& section, bool is_covered) {
     Section untouched;
     const SettingRows rows = settings_of(section), defaults = settings_of(untouched);
     for (std::size_t i = 0; i < rows.size(); ++i) {
@@ -104,18 +104,19 @@ void restore_settings(std::span<const Setting> stored, FederationConfig& config)
   if (stored.empty()) return;
   Restoration list{stored, config.derived};
   const bool had_words = config.task.selected_words;
-  list.restore("run", config.run);
-  list.restore("model", config.model);
-  list.restore("task", config.task);
-  list.restore("head", config.head);
-  list.restore("adapter", config.adapter);
-  list.restore("training", config.training);
-  list.restore("privacy", config.privacy);
+  const bool is_whole = list.find("run.seed") != nullptr;
+  list.restore("run", config.run, is_whole);
+  list.restore("model", config.model, is_whole);
+  list.restore("task", config.task, is_whole);
+  list.restore("head", config.head, is_whole);
+  list.restore("adapter", config.adapter, is_whole);
+  list.restore("training", config.training, is_whole);
+  list.restore("privacy", config.privacy, is_whole);
   if (list.find("privacy.dp_forward.clip") != nullptr) {
     if (!config.dp_forward) config.dp_forward.emplace();
-    list.restore("privacy.dp_forward", *config.dp_forward);
+    list.restore("privacy.dp_forward", *config.dp_forward, is_whole);
   }
-  list.restore("encryption", config.encryption);
+  list.restore("encryption", config.encryption, is_whole);
   // The list of a single hospital has few of the remaining settings, or none.
   const bool is_of_federation = list.find("secagg.enabled") != nullptr;
   list.restore("secagg", config.secagg, is_of_federation);
@@ -124,6 +125,14 @@ void restore_settings(std::span<const Setting> stored, FederationConfig& config)
   if (const std::string* text = list.find(evaluation_noise_key)) {
     StoredValue{*text,
                 false}(settings::Real{&config.evaluation.noise_multiplier, settings::above_zero});
+  }
+  // That noise was calibrated for so many evaluations, and a hospital's list lacks `before`.
+  if (const std::string* count = list.find(evaluation_count_key)) {
+    EvaluationConfig other = config.evaluation;
+    other.before = !other.before;
+    const std::uint32_t rounds = config.training_rounds();
+    if (rounds > 0 && other.is_enabled() && *count == std::to_string(other.count(rounds)))
+      config.evaluation.before = other.before;
   }
   if (config.task.selected_words != had_words)
     config.head.selection_rounds = had_words ? 0 : task::word_slices;

@@ -2,6 +2,7 @@
 
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/trained_notes.hpp"
+#include "app/settings/planned_count.hpp"
 #include "app/settings/planned_noise.hpp"
 #include "app/settings/site_config.hpp"
 #include "federation/aggregator/run_journal.hpp"
@@ -33,17 +34,19 @@ std::vector<federation::Setting> begun_settings(const std::filesystem::path& run
   return begun_settings(run_folder);
 }
 
+std::vector<federation::Setting> begun_study_settings(const Document& file,
+                                                      const std::filesystem::path& runs,
+                                                      const std::string& named) {
+  const auto run = federation::newest_run_of(runs, named.empty() ? training_name(file) : named);
+  return run ? begun_settings(*run, file) : rules_of_count(file, runs);
+}
+
 Result<federation::FederationConfig> config_of_site(const federation::SiteFile& site,
                                                     const std::string& named) {
-  HIPPOCRYPT_TRY(auto config, load_federation_of(site));
-  if (site.role != federation::PartyRole::hospital) return config;
-  const auto run =
-      federation::newest_run_of(site.hospital.folder, named.empty() ? config.run.name : named);
-  if (!run) return config;
-  const auto record = federation::load_run_record(*run);
-  if (record && record->status == federation::RunStatus::finished) return config;
+  if (site.role != federation::PartyRole::hospital || site.federation.empty())
+    return load_federation_of(site);
   HIPPOCRYPT_TRY(const Document file, Document::load(site.federation, site.federation_overrides));
-  return load_federation_of(site, begun_settings(*run, file));
+  return load_federation_of(site, begun_study_settings(file, site.hospital.folder, named));
 }
 
 }  // namespace hippocrypt::app

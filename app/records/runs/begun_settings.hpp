@@ -19,8 +19,13 @@ std::vector<federation::Setting> begun_settings(const std::filesystem::path& run
 std::vector<federation::Setting> begun_settings(const std::filesystem::path& run_folder,
                                                 const Document& file);
 
-/// Returns load_federation_of, with the settings of the hospital's unfinished run if it has one.
-/// That is the run `named`, or else the one that the federation's file names.
+/// Returns those of a hospital's newest run in `runs` that is `named`, or that the study's `file`
+/// names. A finished run counts too, because the hospital's consent covers these settings.
+std::vector<federation::Setting> begun_study_settings(const Document& file,
+                                                      const std::filesystem::path& runs,
+                                                      const std::string& named = "");
+
+/// Returns load_federation_of, for a hospital with those settings.
 Result<federation::FederationConfig> config_of_site(const federation::SiteFile& site,
                                                     const std::string& named = "");
 

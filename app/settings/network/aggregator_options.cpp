@@ -21,27 +21,25 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Gives a resumed run the settings that it began with, or refuses a change in the words of the
-/// file `now`. In `settings`, a count that is due has been laid over that file.
-Status keep_begun_settings(actors::AggregatorProcessOptions& process, const Document& now,
-                           const Document& settings) {
+/// Returns what the study's run has stored if the file `now` is unchanged, as its hospitals do. It
+/// refuses a change to a run that will resume, in the words of the file.
+Result<std::vector<federation::Setting>> begun_settings_of(
+    const actors::AggregatorProcessOptions& process, const Document& now) {
   const std::string& name = process.run.empty() ? process.config.run.name : process.run;
-  const auto run = process.resume ? process.resume : federation::newest_run_of(process.runs, name);
-  if (!run) return {};
+  const auto own = process.resume ? process.resume : federation::newest_run_of(process.runs, name);
+  const auto run = own ? own : federation::newest_run_of(process.runs, process.config.run.name);
+  if (!run) return rules_of_count(now, process.runs);
+  const std::vector<federation::Setting> none;
   const auto record = federation::load_run_record(*run);
-  if (!record || (!process.resume && record->status == federation::RunStatus::finished)) return {};
   const auto kept = federation::RunJournal::settings_in(*run);
   const auto status = actors::load_study_status(*run);
   const auto began = status ? parse_shared_settings(status->settings) : status.error();
-  if (!kept || !began) return {};
+  if (!record || !kept || !began) return none;
   const auto changes =
       changes_since_start(now, changed_settings(*began, shared_settings(now.root())));
-  if (!changes) {
-    HIPPOCRYPT_TRY(process.config, read_federation(settings, federation::PartyRole::aggregator,
-                                                   with_planned_noise(*kept, *run)));
-    return {};
-  }
-  if (check_same_settings(*kept, federation_settings(process.config))) return {};
+  if (!changes) return with_planned_noise(*kept, *run);
+  const bool resumes = process.resume || (own && record->status != federation::RunStatus::finished);
+  if (!resumes || check_same_settings(*kept, federation_settings(process.config))) return none;
   return Error{process.resume ? Errc::mismatch : Errc::invalid_config,
                run->string() + (process.resume ? ": " : " has not finished, and ") +
                    changes->clause +
@@ -102,7 +100,10 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
     HIPPOCRYPT_TRY(process.continues, find_adapter(process.runs, options.from_adapter));
     process.may_continue = check_announced_start(process, site.federation);
   }
-  HIPPOCRYPT_TRY_VOID(keep_begun_settings(process, accepted, settings));
+  HIPPOCRYPT_TRY(const auto begun, begun_settings_of(process, accepted));
+  if (!begun.empty()) {
+    HIPPOCRYPT_TRY(process.config, read_federation(settings, site.role, begun));
+  }
   process.config.privacy.allows_not_private = options.allow_not_private;
   return process;
 }
