@@ -1,8 +1,7 @@
 #include "app/training/train_evaluation.hpp"
 
-#include <algorithm>
-
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/common/round_vector.hpp"
@@ -22,10 +21,9 @@ std::filesystem::path evaluation_state_file(const std::filesystem::path& run_fol
 
 Result<Bytes> read_evaluation_state(const std::filesystem::path& file) {
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, federation::max_checkpoint_bytes));
-  const ByteView hash = ByteView{bytes}.last(std::min(bytes.size(), sizeof(Hash256)));
-  const ByteView saved = ByteView{bytes}.first(bytes.size() - hash.size());
-  if (!std::ranges::equal(sha256(saved), hash)) return damaged_evaluation_state(file);
-  return Bytes(saved.begin(), saved.end());
+  const auto saved = checked_content(bytes);
+  if (!saved) return damaged_evaluation_state(file);
+  return Bytes(saved->begin(), saved->end());
 }
 
 TrainEvaluation::TrainEvaluation(federation::Hospital& hospital, std::filesystem::path file,
@@ -64,8 +62,7 @@ Result<bool> TrainEvaluation::end_round(std::uint32_t round, const std::vector<f
   if (round > scored && !tracker_.is_out_of_patience()) {
     HIPPOCRYPT_TRY_VOID(score(round, stop));
     round_start_ = values;
-    Bytes saved = tracker_.save(raw_bytes(round_start_));
-    std::ranges::copy(sha256(saved), std::back_inserter(saved));
+    const Bytes saved = with_checksum(tracker_.save(raw_bytes(round_start_)));
     HIPPOCRYPT_TRY_VOID(write_file_atomically(file_, saved));
   }
   return round < scored || !tracker_.is_out_of_patience();
