@@ -70,25 +70,13 @@ Error cannot_resume(const std::filesystem::path& run, const Error& error) {
   return error.with_detail(fmt::format("run {} cannot resume: {}", run_name_of(run), error.detail));
 }
 
-/// Adds how a run that began before a doubt was raised can resume.
-Error unreadable_notes(const IntendedRun& run, Error error) {
-  if (!run.resumed) return error;
-  if (error.code == Errc::invalid_config) {
-    error.detail +=
-        fmt::format("; the notes must be read as when the run began: {}", earlier_reading_advice);
-  }
-  return cannot_resume(*run.resumed, error);
-}
-
 /// A changed file fails only its own hospital if there are others.
 Status check_resumed_notes(const IntendedRun& run, std::size_t index,
-                           const federation::HospitalNotes* own, RunChannel& channel) {
+                           const federation::HospitalNotes& own, RunChannel& channel) {
   if (!run.resumed) return {};
-  const auto change =
-      notes_change(*run.resumed, run.config, index, own != nullptr ? &own->file : nullptr);
+  const auto change = notes_change(*run.resumed, run.config, index, own.file);
   if (!change) return {};
-  const bool may_be_withdrawal = own != nullptr && !change->is_of_reading;
-  if (const auto notice = may_be_withdrawal ? explain_by_withdrawals(run, *own) : std::nullopt) {
+  if (const auto notice = change->is_of_reading ? std::nullopt : explain_by_withdrawals(run, own)) {
     HIPPOCRYPT_TRY(auto begun, kept_settings(*run.resumed, run.config.hospitals[index].name));
     run.notes.resume_without_withdrawn(index, std::move(begun));
     channel.note(*notice);
@@ -181,10 +169,10 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
   for (const std::size_t index : run.hospitals) {
     if (channel.stop()) break;
     const auto loaded = run.notes.of(index);
-    HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, index, loaded ? *loaded : nullptr, channel));
     if (!loaded && !run.is_training && loaded.error().code != Errc::invalid_config) continue;
-    if (!loaded) return unreadable_notes(run, loaded.error());
+    if (!loaded) return run.resumed ? cannot_resume(*run.resumed, loaded.error()) : loaded.error();
     const federation::HospitalNotes& own = **loaded;
+    HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, index, own, channel));
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
     if (!run.resumed) {
       HIPPOCRYPT_TRY_VOID(federation::check_little_is_lost(own.file.report, export_name(hospital),

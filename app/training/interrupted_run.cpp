@@ -26,7 +26,7 @@ bool has_charged_for_same_notes(const IntendedRun& run, std::size_t hospital,
   const bool is_earlier = restore_reading(folder, config);
   federation::RunNotes earlier{config};
   const auto own = (is_earlier ? earlier : run.notes).of(hospital);
-  const auto change = notes_change(folder, config, hospital, own ? &(*own)->file : nullptr);
+  const auto change = own ? notes_change(folder, config, hospital, (*own)->file) : std::nullopt;
   return !change || change->has_withdrawals;
 }
 

@@ -97,10 +97,8 @@ std::vector<const StatedRun*> ModelHistory::charged() const {
   return all;
 }
 
-bool ModelHistory::has_shared_noise(bool with_local) const {
-  const auto is_shared = [with_local](const StatedHospital& one) {
-    return one.collusion && (with_local || !one.is_local);
-  };
+bool ModelHistory::has_shared_noise() const {
+  const auto is_shared = [](const StatedHospital& one) { return one.collusion && !one.is_local; };
   return std::ranges::any_of(charged(), [&](const StatedRun* run) {
     return (run->bound && run->bound->sharing.is_shared()) ||
            std::ranges::any_of(run->hospitals, is_shared);
@@ -109,12 +107,6 @@ bool ModelHistory::has_shared_noise(bool with_local) const {
 
 bool ModelHistory::has_cohorts() const {
   return std::ranges::any_of(charged(), [](const StatedRun* run) { return !run->cohorts.empty(); });
-}
-
-bool ModelHistory::has_ids_in_doubt() const {
-  return std::ranges::any_of(charged(), [](const StatedRun* run) {
-    return std::ranges::any_of(run->hospitals, &StatedHospital::ids_in_doubt);
-  });
 }
 
 bool StatedRun::lacks_noise() const {

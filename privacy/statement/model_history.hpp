@@ -93,9 +93,8 @@ struct ModelHistory {
   bool lacks_noise() const;
   /// Returns whether any run names its cohorts.
   bool has_cohorts() const;
-  bool has_ids_in_doubt() const;
-  /// Returns whether a run or a ledger had shared noise. Local ledgers count only on request.
-  bool has_shared_noise(bool with_local = false) const;
+  /// Returns whether a run or a ledger had shared noise. Local ledgers do not count.
+  bool has_shared_noise() const;
 };
 
 }  // namespace hippocrypt::privacy

@@ -133,14 +133,14 @@ std::string run_name_of(const std::filesystem::path& run_folder) {
 
 std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
                                         const federation::FederationConfig& config,
-                                        std::size_t index, const notes::NoteFile* chosen) {
+                                        std::size_t index, const notes::NoteFile& chosen) {
   const federation::HospitalConfig& hospital = config.hospitals[index];
   const auto kept = own_settings(run_folder, hospital.name);
-  if (!kept || chosen == nullptr || has_fingerprint_of(*kept, *chosen)) return std::nullopt;
+  if (!kept || has_fingerprint_of(*kept, chosen)) return std::nullopt;
   // `withdraw` takes the patient's rows out of the Python module's copies.
   const bool is_erased_copy =
       federation::keeps_withdrawals(run_folder) && !federation::note_copies_of(hospital).empty();
-  if (chosen->report.count_of("withdrawn") > 0 || is_erased_copy) {
+  if (chosen.report.count_of("withdrawn") > 0 || is_erased_copy) {
     return NotesChange{.sentence = fmt::format(
                            "{} of {} differ from those that the run began with, and the "
                            "withdrawals on record do not explain that; restore the file, repeat "
@@ -151,15 +151,20 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
   }
   const std::string differ = fmt::format("{} of {} differ from those that the run began with",
                                          federation::notes_content_key, hospital.name);
-  const std::string changes = changes_of_reading(chosen->report);
+  const std::string changes = changes_of_reading(chosen.report);
   if (changes.empty()) {
     return NotesChange{differ +
                        "; restore the file, its options in notes = {...}, share and "
                        "privacy.patients"};
   }
-  return NotesChange{fmt::format("{}, and they are now read differently ({}); {}", differ, changes,
-                                 earlier_reading_advice),
-                     true};
+  return NotesChange{
+      fmt::format(
+          "{}, and they are now read differently ({}); restore the file, or add to notes = {{...}} "
+          "what "
+          "applies to a run of an early release: markup = \"keep\", similar_ids = \"different\", "
+          "patient = \"COLUMN\", or for a folder patient = \"folder1\" with split = \"none\"",
+          differ, changes),
+      true};
 }
 
 Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& run_folder,
@@ -176,7 +181,7 @@ Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& r
     if (!file || !federation::select_cohorts(config, i, *file) ||
         !federation::choose_participants(config, i, *file))
       continue;
-    const auto change = notes_change(run_folder, config, i, &*file);
+    const auto change = notes_change(run_folder, config, i, *file);
     if (!change) continue;
     // A withdrawal moves no other patient to the held-out side.
     if (change->has_withdrawals && federation::keeps_withdrawals(run_folder) && !may_have_other_ids)

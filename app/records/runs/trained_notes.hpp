@@ -15,13 +15,6 @@
 
 namespace hippocrypt::app {
 
-/// Names the options that restore the reading of earlier releases.
-inline constexpr const char* earlier_reading_advice =
-    "to read them as an earlier release did, add what applies to notes = {path = \"...\"}: "
-    "markup = \"keep\", similar_ids = \"different\", patient = \"COLUMN\", or for a folder "
-    "patient = \"folder1\" with split = \"none\"; if nothing applies, resume with the file that "
-    "`hippocrypt notes convert` of that release writes";
-
 struct NotesChange {
   std::string sentence;          ///< gives the cause, and how to get the run's notes back
   bool is_of_reading = false;    ///< an earlier release read this file differently
@@ -39,11 +32,10 @@ Result<std::vector<federation::Setting>> kept_settings(const std::filesystem::pa
 bool restore_reading(const std::filesystem::path& run_folder, federation::FederationConfig& config);
 
 /// Returns nothing if `chosen`, the notes after choose_participants, are those of the run, or if
-/// the run has kept no fingerprint for this hospital. `chosen` is null if they can no longer be
-/// read.
+/// the run has kept no fingerprint for this hospital.
 std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
                                         const federation::FederationConfig& config,
-                                        std::size_t index, const notes::NoteFile* chosen);
+                                        std::size_t index, const notes::NoteFile& chosen);
 
 /// Calls restore_reading, and checks that an evaluation will not take patients that the run has
 /// trained on for held-out ones. Returns a warning for each hospital whose file has changed; notes
