@@ -173,8 +173,7 @@ class PassCounter {
     const Shape shape = direction == Direction::forward
                             ? Shape{site.in, site.out, encryption_.wire()}
                             : Shape{site.out, site.in, encryption_.backward_wire()};
-    const std::size_t width = protocol::tile_width(scheme_, shape.outputs, encryption_.tile_tokens,
-                                                   shape.wire.download_bits);
+    const std::size_t width = protocol::tile_width(scheme_, shape.outputs, encryption_.tile_tokens);
     std::vector<std::size_t> tiles((route.tokens + width - 1) / width, width);
     if (!route.is_padded) tiles.back() -= tiles.size() * width - route.tokens;
     const bool retries = encryption_.checks_scale() && route.has_retries;
@@ -289,7 +288,7 @@ Result<InferenceTraffic> inference_traffic(const FederationConfig& config,
                                            std::optional<std::uint64_t> hint_cache) {
   if (!config.encryption.uses_server()) return InferenceTraffic{};
   HIPPOCRYPT_TRY(const auto params, params_of(config.encryption));
-  const auto sites = sites_of(model_config, false);
+  const auto sites = sites_of(model_config);
   HIPPOCRYPT_TRY_VOID(check_limits(sites));
   const HintTraffic hints{sites, params, hint_cache, protocol::NeededProducts::forward_only(false)};
   const PassCounter counter{config, model_config->blocks, sites, hints};

@@ -85,5 +85,10 @@ TEST_F(BegunSettingsTest, AStoredFileLosesARetiredKeyThatANewOneIsRefusedFor) {
   EXPECT_THAT(refused.error().detail, HasSubstr("always follow Flower"));
 }
 
+TEST_F(BegunSettingsTest, AStoredFileLosesABlindHead) {
+  const Words old{"encryption.blind_head=true"};
+  EXPECT_TRUE(succeeded(WrittenSettings::read(study(1).file(), old)).config());
+}
+
 }  // namespace
 }  // namespace hippocrypt::app

@@ -117,8 +117,7 @@ Status EncryptedOracle::run_tiles(const TileKind& kind, ConstMatrixView x, const
 
 /// The tokens of a tile whose answer fits a message.
 std::size_t EncryptedOracle::tile_width(const TileKind& kind) const {
-  return protocol::tile_width(options_.scheme, setup_->product(kind).outputs, options_.tile_tokens,
-                              setup_->params(kind.direction).wire().download_bits);
+  return protocol::tile_width(options_.scheme, setup_->product(kind).outputs, options_.tile_tokens);
 }
 
 bool EncryptedOracle::has_fixed_capacity() const {

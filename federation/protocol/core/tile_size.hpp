@@ -9,10 +9,9 @@
 namespace hippocrypt::protocol {
 
 /// The tokens of a tile: `tile_tokens`, or, where an answer of `outputs` rows would not fit a
-/// message, half as many as often as is needed. `download_bits` are the packed scheme's. Needs
+/// message, half as many as often as is needed. The packed scheme's always fits. Needs
 /// tile_tokens of 1 or more.
-std::size_t tile_width(Scheme scheme, std::size_t outputs, std::size_t tile_tokens,
-                       unsigned download_bits);
+std::size_t tile_width(Scheme scheme, std::size_t outputs, std::size_t tile_tokens);
 
 /// With the checked scale, every product is followed by a retry of one token in so many.
 inline constexpr std::size_t retry_stride = 64;
