@@ -10,7 +10,6 @@
 #include "federation/aggregator/plain_collector.hpp"
 #include "federation/aggregator/strategies/registered_strategies.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
-#include "federation/common/round_vector.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "federation/optimizer/selecting_strategy.hpp"
 #include "federation/optimizer/summed_gradient.hpp"
@@ -49,9 +48,7 @@ federation::CollectorFactory plain_collectors(const FederationConfig& config, st
 Result<std::unique_ptr<federation::Strategy>> strategy_of(const FederationConfig& config,
                                                           const model::LoraAdapter& adapter) {
   if (config.shares_noise()) return federation::summed_gradient_strategy(config, adapter);
-  federation::StrategySetup setup{config.aggregation, 0};
-  for (const auto& hospital : config.hospitals) setup.total_weight += hospital.weight;
-  HIPPOCRYPT_TRY(auto strategy, federation::configured_strategy(setup));
+  HIPPOCRYPT_TRY(auto strategy, federation::configured_strategy(config.aggregation));
   if (config.adapter.mode != federation::AdapterMode::lora ||
       !federation::Parts{config}.model_stage())
     return strategy;
@@ -116,8 +113,7 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
     spec->strategy = std::make_unique<federation::SelectingStrategy>(
         std::move(spec->strategy), config, parts.adapter.config());
   }
-  HIPPOCRYPT_TRY(auto values, start_values(parts));
-  spec->initial = federation::round_vector(config.aggregation.strategy, std::move(values));
+  HIPPOCRYPT_TRY(spec->initial, start_values(parts));
   HIPPOCRYPT_TRY(spec->collectors,
                  collectors_of(parts, spec->initial.size() + config.evaluation_values()));
   spec->adapter_fingerprint =

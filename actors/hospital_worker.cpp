@@ -8,7 +8,6 @@
 #include "federation/aggregator/run_store.hpp"
 #include "federation/client/backend/caught_server.hpp"
 #include "federation/client/backend/own_check_key.hpp"
-#include "federation/common/round_vector.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -80,8 +79,7 @@ double heldout_loss(WorkerSelf self, const federation::RoundStart& start) {
   const auto loss = state.hospital->measure(start);
   if (loss && config.keeps_best()) {
     tell(state.spec.observer,
-         federation::MeasuredAdapter{name_of(self), start.round - 1, *loss,
-                                     adapter_part(config.aggregation.strategy, start.values)});
+         federation::MeasuredAdapter{name_of(self), start.round - 1, *loss, start.values});
   }
   if (loss) return *loss;
   note(self,
@@ -113,8 +111,7 @@ void keep_last_round(WorkerSelf self, const federation::RoundStart& start) {
       !self->state.hospital->check_global(start.values))
     return;
   const federation::RunStore store{options.run_folder};
-  const Status kept = store.save_global(
-      start.round - 1, adapter_part(options.config->aggregation.strategy, start.values));
+  const Status kept = store.save_global(start.round - 1, start.values);
   if (!kept) return note(self, Notice::info("not_saved", to_string(kept.error())));
   store.forget_other_globals(start.round - 1);
 }

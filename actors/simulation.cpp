@@ -22,7 +22,6 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/training/simulation_workers.hpp"
-#include "federation/common/round_vector.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
 #include "model/lora/lora_adapter.hpp"
@@ -94,11 +93,11 @@ std::string way_on(const SimulationResult& result, bool can_resume = true) {
 }
 
 /// The last adapter's loss stays on record as an event if the best one becomes the result.
-void choose_result(const FederationConfig& config, const federation::BestModel& best,
-                   RunObserver& observer, federation::RunRecord& record) {
+void choose_result(const federation::BestModel& best, RunObserver& observer,
+                   federation::RunRecord& record) {
   const double last_loss = best.last_loss(record);
   if (!best.choose(last_loss, record)) return;
-  observer.hear(federation::FinalAdapter{round_vector(config.aggregation.strategy, best.values())});
+  observer.hear(federation::FinalAdapter{best.values()});
   observer.take(
       events::Evaluation{std::uint64_t{record.rounds} * record.steps_per_round, last_loss});
 }
@@ -118,7 +117,7 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
                                         ", " + way_on(result, !observer.are_budgets_spent())};
   }
   if (best) {
-    choose_result(options.config, *best, observer, record);
+    choose_result(*best, observer, record);
   } else {
     HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
   }

@@ -6,7 +6,6 @@
 #include "federation/aggregator/strategies/krum.hpp"
 #include "federation/aggregator/strategies/registered_strategies.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
-#include "federation/common/round_vector.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -83,33 +82,6 @@ Status check_trim(const Document& document, const FederationConfig& config) {
           "as it likes; raise aggregation.trim or choose median");
 }
 
-/// Its control variates are differences of values over the sum of learning rates, which is a mean
-/// of gradients only where a step is learning rate times gradient.
-Status check_scaffold(const Document& document, const FederationConfig& config) {
-  const auto refuse = [&](const char* key, const std::string& what, const char* way_out) {
-    return document.problem_at_first(
-        {key, "aggregation.strategy"},
-        "scaffold computes a hospital's mean gradient from the change in its adapter, but " + what +
-            "; set " + way_out + ", or choose fedprox to limit drift");
-  };
-  if (config.training.optimizer != federation::OptimizerKind::sgd) {
-    return refuse("training.optimizer", "adamw rescales that change", "training.optimizer to sgd");
-  }
-  if (config.training.momentum > 0) {
-    return refuse("training.momentum", "momentum mixes it with the changes of earlier rounds",
-                  "training.momentum to 0");
-  }
-  if (config.training.weight_decay > 0) {
-    return refuse("training.weight_decay", "weight decay distorts that change",
-                  "training.weight_decay to 0");
-  }
-  if (config.adapter.mode == federation::AdapterMode::rolora) {
-    return refuse("adapter.mode", "rolora changes only one factor in each round",
-                  "adapter.mode to ffa, lora or fed-sb");
-  }
-  return {};
-}
-
 /// A hospital of a real federation may not know the strategy, and leaves that check to the
 /// aggregator.
 Status check_registered(const Document& document, const FederationConfig& config) {
@@ -133,7 +105,6 @@ Status check_aggregation(const Document& document, const FederationConfig& confi
   HIPPOCRYPT_TRY_VOID(check_secagg(document, config, chosen));
   if (chosen.kind() == StrategyKind::krum) return check_krum(document, config);
   if (chosen.kind() == StrategyKind::trimmed_mean) return check_trim(document, config);
-  if (chosen.kind() == StrategyKind::scaffold) return check_scaffold(document, config);
   return {};
 }
 

@@ -58,8 +58,7 @@ Status check_head(const Document& document, const federation::FederationConfig& 
                             "only affects LoRA, and this run trains only a head; use fedavg");
   }
   for (const auto& [key, is_used] :
-       {std::pair{"aggregation.strategy", strategy == federation::StrategyKind::scaffold},
-        {"privacy.dp_forward", config.dp_forward.has_value()},
+       {std::pair{"privacy.dp_forward", config.dp_forward.has_value()},
         {"training.backprop", config.training.backprop != federation::Backprop::exact},
         {"training.hidden_states", config.training.hidden_states == federation::StateKeeping::keep},
         {"training.max_hospital_tokens", config.training.max_hospital_tokens > 0},

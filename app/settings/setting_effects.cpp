@@ -70,9 +70,7 @@ class EffectCheck {
   void ignored_by_rounds() {
     const StrategyKind strategy = config_.aggregation.strategy;
     const std::string name = config_.aggregation.strategy_name();
-    const bool limits_drift =
-        strategy == StrategyKind::fedprox || strategy == StrategyKind::scaffold;
-    if (limits_drift && config_.run.steps_per_round == 1) {
+    if (strategy == StrategyKind::fedprox && config_.run.steps_per_round == 1) {
       ignored("aggregation.strategy aggregation.proximal",
               name +
                   " corrects only the later steps of a round, and a round has one step; set "

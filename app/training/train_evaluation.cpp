@@ -4,7 +4,6 @@
 #include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
-#include "federation/common/round_vector.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -45,8 +44,7 @@ Status TrainEvaluation::restore() {
 
 Status TrainEvaluation::score(std::uint32_t round, const std::atomic<bool>& stop) {
   const federation::LocalSite& site = hospital_.site();
-  const federation::RoundStart start{
-      round, 1, round_vector(site.config().aggregation.strategy, round_start_)};
+  const federation::RoundStart start{round, 1, round_start_};
   HIPPOCRYPT_TRY(auto counts, hospital_.evaluator()->answer(start, stop));
   for (const Notice& warning : hospital_.take_warnings()) note_(warning);
   Contributions own{round, {site.name()}, false, {std::move(counts)}, {1}};

@@ -22,7 +22,6 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/state/run_leftovers.hpp"
 #include "federation/common/parts/parts.hpp"
-#include "federation/common/round_vector.hpp"
 #include "federation/report/run_start.hpp"
 
 namespace hippocrypt::app {
@@ -289,8 +288,7 @@ class SoloRun {
 
   Status keep_result() {
     HIPPOCRYPT_TRY_VOID(choose_result());
-    observer_->hear(
-        federation::FinalAdapter{round_vector(config_.aggregation.strategy, state_.values)});
+    observer_->hear(federation::FinalAdapter{state_.values});
     return observer_->keep_adapter(config_, site_.model().adapter,
                                    federation::run_in_ledgers(config_, record_, folder_));
   }

@@ -7,7 +7,6 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/planned_bound.hpp"
-#include "federation/common/round_vector.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "privacy/accounting/calibration.hpp"
 
@@ -118,8 +117,7 @@ Status write_adapter(const FederationConfig& config, const model::LoraAdapter& a
 Status write_adapter(const FederationConfig& config, model::LoraAdapter start,
                      const std::vector<float>& values, const AdapterStatement& statement,
                      const std::filesystem::path& folder) {
-  model::scatter<float>(adapter_part(config.aggregation.strategy, values),
-                        trainable_of(config.adapter.mode), start);
+  model::scatter<float>(values, trainable_of(config.adapter.mode), start);
   return write_adapter(config, start, statement, folder);
 }
 

@@ -15,7 +15,6 @@
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/needed_for_run.hpp"
-#include "federation/common/round_vector.hpp"
 #include "federation/common/run_record.hpp"
 #include "model/source/open_model.hpp"
 
@@ -215,7 +214,7 @@ Status Hospital::adopt_start(const RoundStart& start) {
   const bool whitens = site_->config().shares_noise() && start.round <= site_->config().head.rounds;
   if ((is_late && !whitens) || rounds_->state().round > 0 || run_folder_.empty()) return {};
   HIPPOCRYPT_TRY_VOID(check_global(start.values));
-  const auto values = adapter_part(site_->config().aggregation.strategy, start.values);
+  const auto& values = start.values;
   HIPPOCRYPT_TRY(const auto expected, site_->first_values());
   if (values == expected) return {};
   const model::LoraAdapter first = site_->trainer().adapter_of(values);
@@ -271,20 +270,19 @@ Result<LossSum> Hospital::sum_losses(const std::vector<float>& values, WorkKind 
 }
 
 Status Hospital::check_global(const std::vector<float>& global) const {
-  const std::size_t size = site_->trainer().drift().round_size();
+  const std::size_t size = adapter_size();
   if (global.size() != size) {
     return Error{Errc::mismatch,
                  fmt::format("the aggregator's adapter has {} values; this hospital's has {}",
                              global.size(), size)};
   }
-  // SCAFFOLD's control variates follow. They are gradients, whose size the clip norm decides.
-  return check_incoming_adapter(std::span{global}.first(adapter_size()));
+  return check_incoming_adapter(global);
 }
 
 Result<double> Hospital::loss_of_global(const std::vector<float>& global, WorkKind kind,
                                         std::uint32_t round) {
   HIPPOCRYPT_TRY_VOID(check_global(global));
-  return loss_of(adapter_part(site_->config().aggregation.strategy, global), kind, round);
+  return loss_of(global, kind, round);
 }
 
 Result<double> Hospital::measure(const RoundStart& start) {

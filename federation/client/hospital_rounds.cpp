@@ -89,7 +89,6 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
 }
 
 void Hospital::settle(std::uint32_t round, bool counted) {
-  rounds_->settle(round, counted);
   if (counted) site_->trainer().count_round(round);
   destroy_shares(folder_, round);
 }

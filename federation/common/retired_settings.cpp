@@ -17,6 +17,8 @@ std::span<const RetiredSetting> retired_settings() {
   static constexpr std::array rows{
       RetiredSetting{"aggregation.variant", "",
                      "the adaptive strategies always follow Flower; leave it out"},
+      RetiredSetting{"aggregation.strategy", "scaffold",
+                     "this strategy has been removed; use fedavg, or fedprox to limit drift", true},
       RetiredSetting{"encryption.blind_head", "true",
                      "the hospital always computes the output head itself; leave it out"},
       // Checkpoints have these two, and files never had them.

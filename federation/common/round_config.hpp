@@ -30,7 +30,7 @@ struct SecAggConfig {
   double range = 8;               ///< largest magnitude of a value of an update
 };
 
-/// What the aggregator makes of a round's updates; `fedprox` and `scaffold` have a part at the
+/// What the aggregator makes of a round's updates; `fedprox` has a part at the
 /// hospitals too. It is the place of a row in aggregator/strategies/strategy_table.cpp, which
 /// also defines the two functions below. A row needs a name here only if code asks for it.
 enum class StrategyKind : std::uint8_t {
@@ -40,7 +40,6 @@ enum class StrategyKind : std::uint8_t {
   fedadam,
   fedyogi,
   fedadagrad,
-  scaffold,
   norm_bound,
   median,
   trimmed_mean,

@@ -81,7 +81,7 @@ void AdapterOptimizer::step(std::uint64_t step, std::vector<float> gradient,
   if (phases_.at(step) != phase_) begin(phases_.at(step));
   const auto descend = [&](std::span<float> moved) {
     const double rate = phase_.passes_model() ? rate_at(step) : rate_at(step) / clip_;
-    if (correct && phase_.passes_model()) correct(moved, gradient, rate);
+    if (correct && phase_.passes_model()) correct(moved, gradient);
     std::visit([&](auto& kind) { kind.step(moved, gradient, rate); }, kind_);
   };
   const auto share = static_cast<float>(1 / (clip_ * steps_per_round_));

@@ -28,8 +28,7 @@ class AdapterOptimizer {
   std::size_t gradient_size(std::uint64_t step) const { return phases_.at(step).size(*adapter_); }
 
   /// Changes the gradient of a step that trains LoRA, given the values that it is for.
-  using Correction =
-      std::function<void(std::span<const float> values, std::span<float> gradient, double rate)>;
+  using Correction = std::function<void(std::span<const float> values, std::span<float> gradient)>;
   /// Moves `values`, the adapter's flat form. A phase with a public whitening needs that matrix.
   void step(std::uint64_t step, std::vector<float> gradient, std::span<float> values,
             std::span<const float> whitening = {}, const Correction& correct = {});

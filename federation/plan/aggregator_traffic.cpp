@@ -9,7 +9,6 @@
 
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
-#include "federation/common/round_vector.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "federation/secagg/common/messages.hpp"
@@ -83,7 +82,7 @@ RoundSummary full_summary(const FederationConfig& config) {
 Result<AggregatorTraffic> aggregator_traffic(const FederationConfig& config, std::size_t index,
                                              std::size_t trained, std::size_t hidden) {
   const std::string& name = config.hospitals[index].name;
-  const std::vector<float> values(round_vector_size(config.aggregation.strategy, trained));
+  const std::vector<float> values(trained);
   AggregatorTraffic out;
   RoundStart start;
   start.values = values;

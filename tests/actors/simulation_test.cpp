@@ -312,7 +312,6 @@ TEST_F(SimulationTest, HospitalsLookAtTheirHeldOutNotesWhereTheyAreAskedTo) {
   tiny.config.privacy.noise_multiplier = 0;
   tiny.config.run.rounds = 5;
   tiny.config.training.learning_rate = 0.05;
-  tiny.config.aggregation.strategy = federation::StrategyKind::scaffold;  // two vectors in one
   tiny.config.training.optimizer = federation::OptimizerKind::sgd;
   const SimulationRun without = run(tiny);
   tiny.config.simulation.evaluate_every = 2;

@@ -101,15 +101,8 @@ TEST_F(AggregationConfigTest, ATrimThatCutsNobodyOffIsRefused) {
   EXPECT_TRUE(load(three_more, with("trimmed-mean", {"secagg.enabled=false"})).has_value());
 }
 
-TEST_F(AggregationConfigTest, ScaffoldNeedsPlainSteps) {
-  const auto refused = [&](std::vector<std::string> more, const std::string& why) {
-    expect_error(load(three_more, with("scaffold", std::move(more))), {why, "or choose fedprox"});
-  };
-  refused({}, "training.optimizer to sgd");
-  refused({"training.optimizer=sgd", "training.momentum=0.9"}, "training.momentum to 0");
-  refused({"training.optimizer=sgd", "training.weight_decay=0.1"}, "training.weight_decay to 0");
-  refused({"training.optimizer=sgd", "adapter.mode=rolora"}, "rolora changes only one factor");
-  EXPECT_TRUE(load(three_more, with("scaffold", {"training.optimizer=sgd"})).has_value());
+TEST_F(AggregationConfigTest, ScaffoldIsRefusedWithItsReplacement) {
+  expect_error(load(three_more, with("scaffold", {})), {"fedavg", "fedprox"});
 }
 
 constexpr const char* third = "[[hospital]]\nname = \"c\"\nnotes = \"data/c.jsonl\"\n";

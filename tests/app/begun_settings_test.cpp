@@ -85,8 +85,9 @@ TEST_F(BegunSettingsTest, AStoredFileLosesARetiredKeyThatANewOneIsRefusedFor) {
   EXPECT_THAT(refused.error().detail, HasSubstr("always follow Flower"));
 }
 
-TEST_F(BegunSettingsTest, AStoredFileLosesABlindHead) {
-  const Words old{"encryption.blind_head=true"};
+TEST_F(BegunSettingsTest, AStoredFileLosesABlindHeadAndScaffold) {
+  const Words old{"encryption.blind_head=true", "aggregation.strategy=scaffold",
+                  "aggregation.learning_rate=2"};
   EXPECT_TRUE(succeeded(WrittenSettings::read(study(1).file(), old)).config());
 }
 

@@ -96,9 +96,7 @@ TEST_F(PlanProgramTest, ForeseesLooksAtTheHeldOutNotes) {
   expect_foreseen({"run.rounds=5", "simulation.evaluate_every=2"});
 }
 
-TEST_F(PlanProgramTest, ForeseesScaffoldAndFedSb) {
-  const std::string sgd = "training.optimizer=\"sgd\"";
-  expect_foreseen({"aggregation.strategy=\"scaffold\"", sgd, "run.name=scaffold"});
+TEST_F(PlanProgramTest, ForeseesFedSb) {
   expect_foreseen({"adapter.mode=\"fed-sb\"", "run.name=fed-sb"});
 }
 
@@ -169,11 +167,7 @@ TEST_F(PlanProgramTest, SimulateComparesWithHospitalsAlone) {
 
 TEST_F(PlanProgramTest, SimulateComparesUnderSecureAggregationAndWithEveryKindOfUpdate) {
   const test_support::VerboseOutput verbose;
-  const std::vector<Words> kinds{
-      {},
-      {"aggregation.strategy=\"scaffold\"", "training.optimizer=\"sgd\""},
-      {"adapter.mode=\"fed-sb\""},
-      {"adapter.mode=\"rolora\""}};
+  const std::vector<Words> kinds{{}, {"adapter.mode=\"fed-sb\""}, {"adapter.mode=\"rolora\""}};
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     SCOPED_TRACE(i);
     const Words overrides =

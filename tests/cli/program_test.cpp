@@ -34,7 +34,7 @@ TEST_F(ProgramTest, MistakesOnTheCommandLineExitWithTwo) {
 
 TEST_F(ProgramTest, ListsItsStrategiesWithoutAConfiguration) {
   const Outcome outcome = succeeded(run("simulate --list-strategies"));
-  EXPECT_TRUE(contains_all(outcome.out, {"geometric-median  no", "scaffold          yes"}));
+  EXPECT_TRUE(contains_all(outcome.out, {"geometric-median  no", "fedprox           yes"}));
   EXPECT_TRUE(outcome.err.empty());
 }
 

@@ -1,11 +1,10 @@
-// FedProx and SCAFFOLD in a hospital's trainer, over the tiny model without noise.
+// FedProx in a hospital's trainer, over the tiny model without noise.
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <cmath>
 
-#include "federation/common/round_vector.hpp"
 #include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
@@ -28,9 +27,7 @@ class LocalRoundsTest : public TrainingTest {
     tiny_.config.aggregation.proximal = proximal;
     return std::make_unique<TinySite>(tiny_, std::to_string(++sites_) + ".sqlite");
   }
-  std::vector<float> start(const TinySite& tiny) const {
-    return round_vector(tiny_.config.aggregation.strategy, tiny.site->start_values());
-  }
+  static std::vector<float> start(const TinySite& tiny) { return tiny.site->start_values(); }
   std::vector<float> round(TinySite& tiny, std::uint32_t number, const std::vector<float>& global) {
     return train_round(tiny, number, steps, global).value();
   }
@@ -73,42 +70,9 @@ TEST_F(LocalRoundsTest, AStrongPullKeepsTheHospitalNearTheGlobalAdapter) {
   }
 }
 
-TEST_F(LocalRoundsTest, ScaffoldStartsAsFedAvgAndSendsTwiceAsMuch) {
-  const auto plain = site(StrategyKind::fedavg);
-  const auto global = start(*plain);
-  const auto expected = round(*plain, 1, global);
-  const auto scaffold = site(StrategyKind::scaffold);
-  EXPECT_EQ(scaffold->site->trainer().drift().round_size(), 2 * global.size());
-  const auto update = round(*scaffold, 1, start(*scaffold));
-  ASSERT_EQ(update.size(), 2 * expected.size());
-  for (std::size_t i = 0; i < expected.size(); ++i) {
-    ASSERT_EQ(update[i], expected[i]);
-    ASSERT_FLOAT_EQ(update[expected.size() + i], -expected[i] / (0.5F * steps));
-  }
-}
-
-TEST_F(LocalRoundsTest, ScaffoldsControlVariateSurvivesTheProcess) {
-  const auto whole = site(StrategyKind::scaffold);
-  const auto first = round(*whole, 1, start(*whole));
-  auto global = plus_update(start(*whole), first);
-  const Bytes state = whole->site->trainer().drift().save();
-  const auto optimizer = whole->site->trainer().optimizer_state();
-  const auto expected = round(*whole, 2, global);
-
-  const auto resumed = site(StrategyKind::scaffold);
-  ASSERT_TRUE(resumed->site->trainer().restore(optimizer, steps).has_value());
-  ASSERT_TRUE(resumed->site->trainer().drift().restore(state).has_value());
-  EXPECT_EQ(round(*resumed, 2, global), expected);
-
-  // Alone, c is c_i, so that nothing is corrected; without its state a hospital would drift.
-  const auto forgetful = site(StrategyKind::scaffold);
-  ASSERT_TRUE(forgetful->site->trainer().restore(optimizer, steps).has_value());
-  EXPECT_NE(round(*forgetful, 2, global), expected);
-}
-
 TEST_F(LocalRoundsTest, RefusesAStartOfAnotherLength) {
-  const auto tiny = site(StrategyKind::scaffold);
-  const auto refused = train_round(*tiny, 1, steps, tiny->site->start_values());
+  const auto tiny = site(StrategyKind::fedavg);
+  const auto refused = train_round(*tiny, 1, steps, {1, 2});
   EXPECT_EQ(refused.error().code, Errc::mismatch);
   EXPECT_EQ(tiny->site->trainer().steps_done(), 0U);
 }

@@ -28,7 +28,7 @@ TEST(MeasuredStrategyTest, SaysWhatAveragingBothFactorsGotWrong) {
   EXPECT_TRUE(strategy.note().empty());
 }
 
-TEST(MeasuredStrategyTest, LooksAtTheFactorsBeforeControlVariates) {
+TEST(MeasuredStrategyTest, LooksAtTheFactorsBeforeOtherValues) {
   MeasuredStrategy strategy{std::make_unique<FedAvg>(), {{1, 1, 1}}};
   const std::vector<float> global{0, 0, 7, 7};
   ASSERT_TRUE(strategy.apply(global, contributions_of({{1, 1, 5, 5}, {3, 3, 0, 0}})).has_value());
@@ -37,7 +37,7 @@ TEST(MeasuredStrategyTest, LooksAtTheFactorsBeforeControlVariates) {
 
 TEST(MeasuredStrategyTest, KeepsTheStateOfTheStrategyWithin) {
   const auto make = [] {
-    return MeasuredStrategy{std::make_unique<FedAvgM>(StrategySetup{}), {{1, 1, 1}}};
+    return MeasuredStrategy{std::make_unique<FedAvgM>(AggregationConfig{}), {{1, 1, 1}}};
   };
   auto before = make();
   ASSERT_TRUE(before.apply(std::vector<float>{0, 0}, contributions_of({{1, 1}})).has_value());

@@ -205,8 +205,7 @@ class CheckpointTest(AdapterTest):
                 ("train", "checkpoints/step_000000000004.ckpt",
                  ("adapter.blocks=last:2", 'adapter.targets=["v", "up"]')),
                 ("train", "checkpoints/step_000000000004.ckpt", ("adapter.mode=fed-sb", "adapter.alpha=2.5")),
-                ("simulate", "global/round_0002.bin", ("adapter.mode=lora", "aggregation.strategy=scaffold",
-                                                       "training.optimizer=sgd"))):
+                ("simulate", "global/round_0002.bin", ("adapter.mode=lora", "training.optimizer=sgd"))):
             self.train(*settings, command=command)
             (self.folder / "study.toml").unlink()
             self.succeed("adapter", "export", "--adapter", f"runs/study/{state}", "--peft", "out")

@@ -72,7 +72,7 @@ class HeadRecipe(ProgramTest):
 
     def test_what_a_head_cannot_do_is_refused_by_its_key(self) -> None:
         self.init("--rounds=4")
-        for setting in ("head.layer=4", "head.rounds=5", "adapter.blocks=last:3", "aggregation.strategy=scaffold",
+        for setting in ("head.layer=4", "head.rounds=5", "adapter.blocks=last:3",
                         "aggregation.strategy=fedprox", "training.warmup_steps=1"):
             self.assertIn(setting.partition("=")[0], self.refusal("plan", "study.toml", f"--set={setting}"))
         self.assertIn("needs an encoder",

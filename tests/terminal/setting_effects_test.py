@@ -111,7 +111,7 @@ class SettingEffects(ProgramTest):
     def test_each_strategy_differs_from_fedavg_or_says_that_it_cannot(self) -> None:
         strategies = self.schema["aggregation"]["properties"]["strategy"]["enum"]
         self.assertEqual(strategies[0], "fedavg")
-        for steps, expected in ((1, ["fedprox", "scaffold"]), (3, [])):
+        for steps, expected in ((1, ["fedprox"]), (3, [])):
             runs = [SGD | {"aggregation.strategy": name, "run.steps_per_round": steps, "training.learning_rate": 1}
                     for name in strategies]
             adapters = self.adapters(runs)
@@ -119,7 +119,7 @@ class SettingEffects(ProgramTest):
             self.assertLessEqual(set(alike), set(expected))
             for run in runs:
                 name = run["aggregation.strategy"]
-                if name in ("fedprox", "scaffold", "fedavgm"):
+                if name in ("fedprox", "fedavgm"):
                     self.assertEqual("aggregation.strategy" in self.warnings(run), name in expected, run)
 
     def test_settings_without_effect_and_values_that_cannot_learn_are_named(self) -> None:

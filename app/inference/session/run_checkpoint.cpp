@@ -18,7 +18,6 @@
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/known_notes.hpp"
 #include "federation/client/state/ledger_statement.hpp"
-#include "federation/common/round_vector.hpp"
 #include "federation/common/stored_settings.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "federation/journal/journal_file.hpp"
@@ -191,10 +190,13 @@ Result<RunCheckpoint> open_run_checkpoint(const std::filesystem::path& file,
   if (config.has_head() != shape->is_encoder()) return other_model;
   HIPPOCRYPT_TRY(auto first, first_adapter_of(run, state.settings, config, shape));
   if (has_selected_words(first, config.task)) config.head.selection_rounds = 0;
-  state.values = federation::adapter_part(config.aggregation.strategy, std::move(state.values));
-  const auto trainable = federation::trainable_of(config.adapter.mode);
-  if (state.values.size() != model::trainable_count(shape, first.config(), trainable))
-    return other_model;
+  const std::size_t count =
+      model::trainable_count(shape, first.config(), federation::trainable_of(config.adapter.mode));
+  // A stored round of SCAFFOLD has as many control variates behind the adapter's values.
+  const federation::Setting scaffold{"aggregation.strategy", "scaffold"};
+  if (std::ranges::contains(state.settings, scaffold) && state.values.size() == 2 * count)
+    state.values.resize(count);
+  if (state.values.size() != count) return other_model;
   return RunCheckpoint{std::move(state), std::move(config), std::move(first)};
 }
 

@@ -17,9 +17,7 @@ std::size_t study_local_layers(const federation::FederationConfig& config,
   const std::size_t layers = shape->blocks;
   if (!config.encryption.is_automatic()) return layers - config.encryption.blocks_at_server(layers);
   const std::size_t first = config.adapter.first_block(layers);
-  return federation::Parts{config}.stored_rows() || first == 0
-             ? 0
-             : layers - first;
+  return federation::Parts{config}.stored_rows() || first == 0 ? 0 : layers - first;
 }
 
 std::string client_part_misfit(const federation::FederationConfig& config, bool has_server) {

@@ -76,7 +76,9 @@ Status WrittenSettings::save(const std::filesystem::path& run_folder,
 Result<Document> WrittenSettings::document() const {
   HIPPOCRYPT_TRY(Document file, parse_written(federation));
   for (const federation::RetiredSetting& row : federation::retired_settings()) {
-    if (is_retired_in(file, row)) file.remove(row.key);
+    if (!is_retired_in(file, row)) continue;
+    // The other keys of a strategy go with it.
+    file.remove(row.key == "aggregation.strategy" ? "aggregation" : row.key);
   }
   return file;
 }

@@ -10,7 +10,7 @@ namespace hippocrypt::federation {
 /// with a learning rate of 1 is FedAvg.
 class FedAvgM : public Strategy {
  public:
-  explicit FedAvgM(const StrategySetup& setup) : config_{setup.config} {}
+  explicit FedAvgM(const AggregationConfig& config) : config_{config} {}
 
   Result<std::vector<float>> apply(std::span<const float> global,
                                    const Contributions& contributions) override {

@@ -13,11 +13,11 @@ namespace hippocrypt::federation {
 /// With D the mean update: m = beta1·m + (1 − beta1)·D;
 ///   adagrad: v += D²; adam: v = beta2·v + (1 − beta2)·D²;
 ///   yogi: v −= (1 − beta2)·D²·sign(v − D²);
-/// global += learning_rate·m / (sqrt(v) + tau). The setup's strategy says which of the three it is.
-/// As in Flower, m and v start at 0, and Adam corrects the bias of both.
+/// global += learning_rate·m / (sqrt(v) + tau). The configured strategy says which of the three it
+/// is. As in Flower, m and v start at 0, and Adam corrects the bias of both.
 class FedOpt : public Strategy {
  public:
-  explicit FedOpt(const StrategySetup& setup) : config_{setup.config} {
+  explicit FedOpt(const AggregationConfig& config) : config_{config} {
     if (config_.strategy == StrategyKind::fedadagrad) config_.beta1 = 0;  // as the paper ran it
   }
 

@@ -19,7 +19,7 @@ constexpr std::size_t krum_minimum(std::size_t faulty) { return 2 * faulty + 3; 
 /// the guarantee would be gone).
 class Krum : public Strategy {
  public:
-  explicit Krum(const StrategySetup& setup) : faulty_{setup.config.faulty} {}
+  explicit Krum(const AggregationConfig& config) : faulty_{config.faulty} {}
 
   Result<std::vector<float>> apply(std::span<const float> global,
                                    const Contributions& contributions) override {

@@ -13,7 +13,7 @@ namespace hippocrypt::federation {
 /// unsupported (only a sum is there).
 class NormBound : public Strategy {
  public:
-  explicit NormBound(const StrategySetup& setup) : bound_{setup.config.norm_bound} {}
+  explicit NormBound(const AggregationConfig& config) : bound_{config.norm_bound} {}
 
   Result<std::vector<float>> apply(std::span<const float> global,
                                    const Contributions& contributions) override {

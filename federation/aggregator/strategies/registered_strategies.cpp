@@ -120,14 +120,14 @@ std::optional<StrategyInfo> registered_strategy(const std::string& name) {
   return found->second;
 }
 
-Result<std::unique_ptr<Strategy>> configured_strategy(const StrategySetup& setup) {
-  if (setup.config.strategy != StrategyKind::registered) return make_strategy(setup);
-  auto info = registered_strategy(setup.config.registered_name);
+Result<std::unique_ptr<Strategy>> configured_strategy(const AggregationConfig& config) {
+  if (config.strategy != StrategyKind::registered) return make_strategy(config);
+  auto info = registered_strategy(config.registered_name);
   if (!info) {
     return Error{Errc::invalid_config,
                  fmt::format("the strategy '{}' is not registered in this program; start the run "
                              "from the program that calls register_strategy for it",
-                             setup.config.registered_name)};
+                             config.registered_name)};
   }
   auto strategy = std::make_unique<GuardedStrategy>(std::move(*info));
   HIPPOCRYPT_TRY_VOID(strategy->start());

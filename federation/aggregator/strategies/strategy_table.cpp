@@ -10,7 +10,6 @@
 #include "federation/aggregator/strategies/geometric_median.hpp"
 #include "federation/aggregator/strategies/krum.hpp"
 #include "federation/aggregator/strategies/norm_bound.hpp"
-#include "federation/aggregator/strategies/scaffold.hpp"
 #include "federation/aggregator/strategies/trimmed_mean.hpp"
 #include "federation/common/quorum.hpp"
 
@@ -18,11 +17,11 @@ namespace hippocrypt::federation {
 namespace {
 
 template <class Kind>
-std::unique_ptr<Strategy> make([[maybe_unused]] const StrategySetup& setup) {
+std::unique_ptr<Strategy> make([[maybe_unused]] const AggregationConfig& config) {
   if constexpr (std::is_default_constructible_v<Kind>) {
     return std::make_unique<Kind>();
   } else {
-    return std::make_unique<Kind>(setup);
+    return std::make_unique<Kind>(config);
   }
 }
 
@@ -46,9 +45,6 @@ constexpr std::array table{
                 "Yogi at the aggregator", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
     StrategyRow{"fedadagrad", make<FedOpt>, false, "learning_rate tau", "Adagrad at the aggregator",
                 "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
-    StrategyRow{"scaffold", make<Scaffold>, false, "learning_rate",
-                "control variates against drift between dissimilar hospitals; twice the bytes",
-                "Karimireddy et al. 2020, arXiv:1910.06378"},
     StrategyRow{"norm-bound", make<NormBound>, true, "norm_bound",
                 "mean of the updates after clipping each to a norm",
                 "Sun et al. 2019, arXiv:1911.07963"},
@@ -89,8 +85,8 @@ std::vector<StrategyKind> strategy_kinds() {
   return kinds;
 }
 
-std::unique_ptr<Strategy> make_strategy(const StrategySetup& setup) {
-  return strategy_row(setup.config.strategy).make(setup);
+std::unique_ptr<Strategy> make_strategy(const AggregationConfig& config) {
+  return strategy_row(config.strategy).make(config);
 }
 
 std::uint32_t fewest_contributors(const AggregationConfig& config) {

@@ -12,7 +12,7 @@ namespace hippocrypt::federation {
 
 struct StrategyRow {
   const char* name = nullptr;
-  std::unique_ptr<Strategy> (*make)(const StrategySetup& setup) = nullptr;
+  std::unique_ptr<Strategy> (*make)(const AggregationConfig& config) = nullptr;
   bool needs_each_update = false;  ///< so it excludes secure aggregation
   std::string_view keys;           ///< of [aggregation] that it reads, with blanks between
   std::string_view summary;        ///< one line
@@ -26,7 +26,7 @@ struct StrategyRow {
 /// In the order of StrategyKind.
 std::span<const StrategyRow> strategy_table();
 const StrategyRow& strategy_row(StrategyKind kind);
-std::unique_ptr<Strategy> make_strategy(const StrategySetup& setup);
+std::unique_ptr<Strategy> make_strategy(const AggregationConfig& config);
 
 /// Fewest contributors of a round that the strategy can use: 1, or what krum needs for its
 /// guarantee.

@@ -32,7 +32,7 @@ inline Result<std::vector<float>> without_extremes(std::span<const float> global
 /// Errors: unsupported (only a sum is there).
 class TrimmedMean : public Strategy {
  public:
-  explicit TrimmedMean(const StrategySetup& setup) : trim_{setup.config.trim} {}
+  explicit TrimmedMean(const AggregationConfig& config) : trim_{config.trim} {}
 
   Result<std::vector<float>> apply(std::span<const float> global,
                                    const Contributions& contributions) override {

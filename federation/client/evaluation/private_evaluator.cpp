@@ -8,7 +8,6 @@
 #include "base/file.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/client/training/work_slots.hpp"
-#include "federation/common/round_vector.hpp"
 #include "federation/common/versioned_json.hpp"
 
 namespace hippocrypt::federation {
@@ -141,7 +140,7 @@ Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
 Result<UnitCounts> PrivateEvaluator::score(const RoundStart& start, const std::atomic<bool>& stop) {
   const FederationConfig& config = parts_.site.config();
   const auto began = std::chrono::steady_clock::now();
-  const auto values = adapter_part(config.aggregation.strategy, start.values);
+  const auto& values = start.values;
   const auto report = [this](std::size_t done) {
     if (parts_.resources.on_work)
       parts_.resources.on_work(

@@ -19,7 +19,6 @@ Hash256 identity_of(const RoundStart& start, const Hash256& hash) {
 void forget_vectors(RoundState& state) {
   state.training.values = {};
   state.training.optimizer = {};
-  state.local = {};
 }
 
 /// The journal of another round is of no use any more.
@@ -59,28 +58,19 @@ Result<std::unique_ptr<DurableRounds>> DurableRounds::open(LocalSite& site,
 /// The trainer goes on from `state`.
 Status DurableRounds::take(std::optional<RoundState> state) {
   Checkpoint& training = state->training;
-  if (!training.values.empty() && training.values.size() != site_.trainer().drift().round_size()) {
+  if (!training.values.empty() && training.values.size() != site_.start_values().size()) {
     return Error{Errc::mismatch, "the saved update does not have the adapter's size"};
   }
   HIPPOCRYPT_TRY_VOID(site_.trainer().restore(std::move(training.optimizer), training.steps_done,
                                               state->next_step));
   site_.engine().restore_clip(training.clip);
-  HIPPOCRYPT_TRY_VOID(site_.trainer().drift().restore(state->local));
-  if (settled_ && state->round == state_.round) site_.trainer().drift().settle(*settled_);
   forget_vectors(*state);
   state_ = std::move(*state);
   return {};
 }
 
-void DurableRounds::settle(std::uint32_t round, bool counted) {
-  if (round != state_.round || settled_) return;
-  settled_ = counted;
-  site_.trainer().drift().settle(counted);
-}
-
 void DurableRounds::adopt(RoundState kept) {
   forget_vectors(kept);
-  settled_.reset();
   state_ = std::move(kept);
 }
 
@@ -89,7 +79,6 @@ Status DurableRounds::keep_start(double loss_before) {
   start.training.loss_before = loss_before;
   start.training.clip = site_.engine().clip();
   start.training.optimizer = site_.trainer().optimizer_state();
-  start.local = site_.trainer().drift().save();
   HIPPOCRYPT_TRY_VOID(save_round_state(state_file(), start));
   adopt(std::move(start));
   return {};
@@ -164,7 +153,6 @@ Result<Update> DurableRounds::train(const RoundStart& start, const std::atomic<b
   next.training.steps_done = site_.trainer().steps_done();
   next.training.clip = site_.engine().clip();
   next.training.optimizer = site_.trainer().optimizer_state();
-  next.local = site_.trainer().drift().save();
   const Traffic moved = total(traffic());
   next.training.bytes_up = moved.up;
   next.training.bytes_down = moved.down;

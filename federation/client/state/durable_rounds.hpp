@@ -35,8 +35,6 @@ class DurableRounds {
   struct Traffic {
     std::uint64_t up = 0, down = 0;
   };
-  /// Whether the update of `round` is in its round (DriftCorrection::settle).
-  void settle(std::uint32_t round, bool counted);
   /// What an oracle of this process has moved, with what those of earlier ones had.
   Traffic total(Traffic now) const { return {before_.up + now.up, before_.down + now.down}; }
   /// The round's update, durable; the same again for the same start. After an error the trainer is
@@ -64,8 +62,7 @@ class DurableRounds {
   std::filesystem::path folder_;
   CrashHook on_point_;
   RoundState state_;
-  std::optional<bool> settled_;  ///< what settle() has said of state_.round
-  Traffic before_;               ///< of earlier processes
+  Traffic before_;  ///< of earlier processes
 };
 
 }  // namespace hippocrypt::federation

@@ -19,7 +19,7 @@ struct RoundState {
   std::string reason;
   std::uint64_t next_step = 0;  ///< of the whole training; rounds that were missed count
   std::uint32_t rounds_sat_out = 0;
-  Bytes local;  ///< DriftCorrection::save()
+  Bytes local;  ///< The file has this field, which only stored runs with SCAFFOLD have filled.
   /// `values` is the round's update, empty where there is none.
   Checkpoint training;
 };

@@ -32,7 +32,7 @@ LocalTrainer::LocalTrainer(LocalModel& local, AdapterOptimizer optimizer,
       engine_{engine},
       before_batch_{std::move(before_batch)},
       unit_tokens_{token_counts(units_)},
-      drift_{local.config.aggregation, local.flat_size()} {}
+      drift_{local.config.aggregation} {}
 
 Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::uint64_t index,
                                            StepReport& report, const std::atomic<bool>& stop) {
@@ -153,7 +153,12 @@ Result<std::vector<float>> LocalTrainer::train_round(std::uint32_t round, std::u
   const std::uint64_t first_step = (std::uint64_t{std::max(round, 1U)} - 1) * steps;
   HIPPOCRYPT_TRY_VOID(check_rounds_count(round));
   aggregated_round_ = std::max(round, 1U);
-  HIPPOCRYPT_TRY(std::vector<float> values, drift_.begin_round(round, global));
+  if (global.size() != local_.flat_size()) {
+    return Error{Errc::mismatch,
+                 fmt::format("the round's adapter has {} values; this hospital's has {}",
+                             global.size(), local_.flat_size())};
+  }
+  std::vector<float> values = global;
   if (drift_.wants_anchor()) {
     local_.load(values);
     drift_.set_anchor(local_.phases.at(first_step).values(local_.adapter));
@@ -171,7 +176,9 @@ Result<std::vector<float>> LocalTrainer::train_round(std::uint32_t round, std::u
   }
   // The aggregator would refuse such an update; here the cause is known.
   HIPPOCRYPT_TRY_VOID(check_converging(values));
-  return drift_.finish_round(values);
+  drift_.set_anchor({});
+  std::ranges::transform(values, global, values.begin(), std::minus{});
+  return values;
 }
 
 std::vector<Notice> LocalTrainer::take_warnings() {

@@ -61,7 +61,7 @@ class LocalTrainer {
   using KeptSteps = std::function<Result<std::uint64_t>(std::vector<float>& values)>;
 
   /// A federation's round (from 1) of `steps` steps from `global`, the first of them `kept`:
-  /// returns new minus old values, and SCAFFOLD's part behind both (DriftCorrection). Errors: those
+  /// returns new minus old values. Errors: those
   /// of take_steps (budget_exhausted: the hospital sits this round out) and `kept`, mismatch
   /// (`global` has another length), not_finite (training diverged).
   Result<std::vector<float>> train_round(std::uint32_t round, std::uint32_t steps,
@@ -103,9 +103,6 @@ class LocalTrainer {
   /// Takes a step (from 0, of the whole training) with an update that was kept: no lot, no charge.
   /// Errors: mismatch (another number of values).
   Status replay(std::uint64_t step, std::span<const float> update, std::vector<float>& values);
-
-  /// Its state must be kept between rounds, like the values, the optimizer's and the clip norm.
-  DriftCorrection& drift() { return drift_; }
 
   std::uint64_t steps_done() const { return steps_done_; }
   OptimizerState optimizer_state() const { return optimizer_.state(); }

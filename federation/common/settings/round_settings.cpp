@@ -86,7 +86,7 @@ SettingRows settings_of(AggregationConfig& config) {
        "how the aggregator combines the hospitals' updates into the next adapter. A program in "
        "C++ or Python can add its own"},
       {"learning_rate", real(config.learning_rate, above_zero), Use::result,
-       "`fedavgm`, `fedadam`, `fedyogi`, `fedadagrad`, `scaffold`: the aggregator's learning rate. "
+       "`fedavgm`, `fedadam`, `fedyogi`, `fedadagrad`: the aggregator's learning rate. "
        "With the three adaptive strategies it is about how far a value should move in a round",
        "1; `fedavgm`: 1 − `momentum`; adaptive: 0.01"},
       {"momentum", real(config.momentum, below_one), Use::result,

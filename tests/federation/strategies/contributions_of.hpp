@@ -10,8 +10,8 @@
 namespace hippocrypt::test_support {
 
 template <class Kind>
-Kind strategy_with(const federation::AggregationConfig& config, std::uint64_t total_weight = 1) {
-  return Kind{federation::StrategySetup{config, total_weight}};
+Kind strategy_with(const federation::AggregationConfig& config) {
+  return Kind{config};
 }
 
 inline federation::Contributions contributions_of(std::vector<std::vector<float>> updates,

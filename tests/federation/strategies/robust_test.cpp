@@ -27,7 +27,7 @@ std::vector<std::unique_ptr<Strategy>> robust_rules() {
   std::vector<std::unique_ptr<Strategy>> rules;
   for (const StrategyRow& row : strategy_table()) {
     if (!row.needs_each_update) continue;
-    rules.push_back(make_strategy({{.strategy = row.kind(), .trim = 0.25, .faulty = 2}, 9}));
+    rules.push_back(make_strategy({.strategy = row.kind(), .trim = 0.25, .faulty = 2}));
   }
   return rules;
 }
@@ -123,7 +123,7 @@ TEST(RobustTest, WeightsGiveNoLeverButToTheNormBound) {
   const std::vector<float> global(20, 0.0F);
   for (const StrategyRow& row : strategy_table()) {
     if (!row.needs_each_update || row.kind() == StrategyKind::norm_bound) continue;
-    const auto rule = make_strategy({{.strategy = row.kind()}, 9});
+    const auto rule = make_strategy({.strategy = row.kind()});
     EXPECT_EQ(rule->apply(global, contributions_of(honest_updates())).value(),
               rule->apply(global, contributions_of(honest_updates(), {9, 1, 1, 1, 1, 1, 1, 1, 1}))
                   .value());

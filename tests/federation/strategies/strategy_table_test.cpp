@@ -14,13 +14,13 @@ TEST(StrategyTableTest, EveryRowMakesAStrategyThatMovesByACommonUpdate) {
     EXPECT_FALSE(row.summary.empty());
     EXPECT_FALSE(row.source.empty());
     const AggregationConfig config{.strategy = row.kind()};
-    const auto strategy = make_strategy({config, 5});
+    const auto strategy = make_strategy(config);
     const std::vector<std::vector<float>> updates(5, std::vector<float>{0.25F, -0.25F});
     const auto next =
         strategy->apply(std::vector<float>{1, 1}, test_support::contributions_of(updates)).value();
     EXPECT_GT(next[0], 1);
     EXPECT_LT(next[1], 1);
-    auto again = make_strategy({config, 5});
+    auto again = make_strategy(config);
     EXPECT_TRUE(again->restore(strategy->save()).has_value());
   }
 }
@@ -32,7 +32,6 @@ TEST(StrategyTableTest, RowsKeepThePlacesThatSavedStatesHold) {
   EXPECT_STREQ(to_string(StrategyKind::fedadam), "fedadam");
   EXPECT_STREQ(to_string(StrategyKind::fedyogi), "fedyogi");
   EXPECT_STREQ(to_string(StrategyKind::fedadagrad), "fedadagrad");
-  EXPECT_STREQ(to_string(StrategyKind::scaffold), "scaffold");
   EXPECT_STREQ(to_string(StrategyKind::norm_bound), "norm-bound");
   EXPECT_STREQ(to_string(StrategyKind::median), "median");
   EXPECT_STREQ(to_string(StrategyKind::trimmed_mean), "trimmed-mean");
