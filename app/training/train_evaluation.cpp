@@ -1,8 +1,8 @@
 #include "app/training/train_evaluation.hpp"
 
 #include "base/byte_reader.hpp"
-#include "base/checksum.hpp"
 #include "base/file.hpp"
+#include "base/trailing_hash.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 
 namespace hippocrypt::app {
@@ -60,7 +60,7 @@ Result<bool> TrainEvaluation::end_round(std::uint32_t round, const std::vector<f
   if (round > scored && !tracker_.is_out_of_patience()) {
     HIPPOCRYPT_TRY_VOID(score(round, stop));
     round_start_ = values;
-    const Bytes saved = with_checksum(tracker_.save(raw_bytes(round_start_)));
+    const Bytes saved = with_hash(tracker_.save(raw_bytes(round_start_)));
     HIPPOCRYPT_TRY_VOID(write_file_atomically(file_, saved));
   }
   return round < scored || !tracker_.is_out_of_patience();
