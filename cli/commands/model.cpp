@@ -1,5 +1,5 @@
-// hippocrypt model download | inspect | smooth | client-part: a model from the Hub, what it is, the
-// same model easier to round to int8, and what a hospital needs of it beside a blind server.
+// hippocrypt model download | inspect | convert | client-part: a model from the Hub, what it is,
+// the same model as a folder, and what a hospital needs of it beside a blind server.
 
 #include <fmt/format.h>
 
@@ -8,7 +8,6 @@
 #include "app/common/interrupt.hpp"
 #include "app/common/quantities.hpp"
 #include "app/hub/download.hpp"
-#include "app/inference/weights/activation_magnitudes.hpp"
 #include "app/inference/weights/hospital_part.hpp"
 #include "app/inference/weights/model_inspect.hpp"
 #include "app/study/study_part.hpp"
@@ -17,8 +16,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/commands/model_flags.hpp"
-#include "cli/commands/read_input.hpp"
-#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -27,7 +24,6 @@
 #include "federation/protocol/client/check_key_file.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/linear/composed_weights.hpp"
-#include "model/linear/smoothing.hpp"
 #include "model/source/write_model.hpp"
 
 namespace hippocrypt::cli {
@@ -44,12 +40,9 @@ struct InspectFlags {
   bool json = false;
 };
 
-struct SmoothFlags {
-  std::string model, out, text;
-  notes::ReadOptions reading;
+struct ModelConvertFlags {
+  std::string model, out;
   std::string dtype = "f32";
-  double strength = 0.5;
-  std::size_t window = 512;
   bool json = false;
 };
 
@@ -85,39 +78,15 @@ Status inspect(const InspectFlags& flags) {
   return {};
 }
 
-Status smooth(const SmoothFlags& flags) {
+Status convert_model(const ModelConvertFlags& flags) {
   HIPPOCRYPT_TRY(const auto dtype, parse_dtype(flags.dtype));
-  if (flags.window == 0) return Error{Errc::invalid_config, "--window must be at least 1"};
-  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model, "be smoothed"));
-  HIPPOCRYPT_TRY(auto bundle, model::open_model(flags.model));
-  HIPPOCRYPT_TRY(const auto before, report_matrices(bundle.model));
-  std::optional<model::ChannelMagnitudes> magnitudes;
-  HIPPOCRYPT_TRY(auto history, federation::read_model_statement(flags.model));
-  if (!flags.text.empty()) {
-    const auto note_origins = [&](const notes::NoteFile& file) {
-      return add_origins("smooth", flags.text, file, history);
-    };
-    HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, flags.reading, note_origins));
-    HIPPOCRYPT_TRY(magnitudes, measure_activations(bundle, texts, flags.text, flags.window));
-  }
-  HIPPOCRYPT_TRY_VOID(
-      model::smooth_model(bundle.model, flags.strength, magnitudes ? &*magnitudes : nullptr));
-  HIPPOCRYPT_TRY(const auto after, report_matrices(bundle.model));
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model, "be converted"));
+  HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
+  HIPPOCRYPT_TRY(const auto history, federation::read_model_statement(flags.model));
   const OwnerOnly confidential{history.lacks_noise()};
   HIPPOCRYPT_TRY_VOID(model::write_model(bundle, flags.out, {.dtype = dtype}));
   if (!history.empty()) HIPPOCRYPT_TRY_VOID(federation::write_statement(history, flags.out));
-  const double error_before = summarise(before).relative_frobenius;
-  const double error_after = summarise(after).relative_frobenius;
-  print_either(
-      flags.json,
-      {{"path", flags.out},
-       {"strength", flags.strength},
-       {"relative_frobenius_before", error_before},
-       {"relative_frobenius_after", error_after}},
-      fmt::format(
-          "{}: the int8 error of the weights is {:.5f}, was {:.5f}; the model computes the same "
-          "function, but adapters of the original do not fit it\n",
-          flags.out, error_after, error_before));
+  print_either(flags.json, {{"path", flags.out}}, fmt::format("wrote {}\n", flags.out));
   return {};
 }
 
@@ -189,28 +158,15 @@ void add_inspect(CLI::App& group, int& exit_code) {
   command.footer("Example:\n  hippocrypt model inspect model.gguf");
 }
 
-void add_smooth(CLI::App& group, int& exit_code) {
-  CLI::App& command = *group.add_subcommand(
-      "smooth", "Rescale channels to lower the int8 error, as SmoothQuant does");
-  auto& flags = set_work<SmoothFlags>(command, smooth, exit_code);
+void add_model_convert(CLI::App& group, int& exit_code) {
+  CLI::App& command =
+      *group.add_subcommand("convert", "Write a decoder, such as a GGUF file, as a model folder");
+  auto& flags = set_work<ModelConvertFlags>(command, convert_model, exit_code);
   add_required(command, "model", flags.model, model_help);
-  add_required(command, "out,-o,--output,--out", flags.out, "Model folder to write")
-      ->type_name("DIR");
-  add_defaulted(command, "--strength", flags.strength,
-                "Smoothing strength, from 0 (none) to 1 (all channels alike)")
-      ->check(CLI::Range(0.0, 1.0));
-  command
-      .add_option(
-          "--text", flags.text,
-          "Public calibration text; channels with large activations get finer quantization steps")
-      ->type_name("FILE");
-  add_defaulted(command, "--window", flags.window, "Tokens per window of the calibration text");
+  add_required(command, "out,-o,--output", flags.out, "Model folder to write")->type_name("DIR");
   add_defaulted(command, "--dtype", flags.dtype, "Data type of the weights: f32, f16 or bf16");
   command.add_flag("--json", flags.json, "Print the result as JSON");
-  add_note_flags(command, flags.reading);
-  command.footer(
-      "The new model computes the same function, but needs adapters of its own.\nExample:\n  "
-      "hippocrypt model smooth model.gguf smoothed --text public.txt");
+  command.footer("Example:\n  hippocrypt model convert model.gguf model");
 }
 
 void add_client_part(CLI::App& group, int& exit_code) {
@@ -252,7 +208,7 @@ void add_model(CLI::App& app, int& exit_code) {
   CLI::App& group = add_group(app, "model", "Download, inspect or convert a base model");
   add_download(group, exit_code);
   add_inspect(group, exit_code);
-  add_smooth(group, exit_code);
+  add_model_convert(group, exit_code);
   add_client_part(group, exit_code);
   add_model_hints(group, exit_code);
 }

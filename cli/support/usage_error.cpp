@@ -80,6 +80,11 @@ std::optional<std::string> mistyped_command(const CLI::App& program) {
 }  // namespace
 
 Error unknown_command(const CLI::App& parent, const std::string& word) {
+  if (parent.get_name() == "model" && word == "smooth") {
+    return mistake_in(parent,
+                      "`model smooth` has been removed; use the model as it is, or write "
+                      "it as a folder with `model convert`");
+  }
   std::string meant = meant_word(word, subcommand_names(parent));
   for (const CLI::App* command : subcommands_of(parent)) {
     for (const std::string& name : subcommand_names(*command)) {

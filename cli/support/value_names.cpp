@@ -20,10 +20,10 @@ constexpr ValueName value_names[] = {
      " --output --certificate --key --password-file --config --events --png --svg --gguf "
      "--schema --tokenizer --frequencies --in --reference --ledger --seed-file --report --site "
      "--record-request --data --prompt-file --conversation request init:--federation "
-     "eval/perplexity:--text model/smooth:--text "},
+     "eval/perplexity:--text "},
     {"DIR",
      " --runs --adapter --versus --authority --home --hint-cache --peft --i2b2 --allow "
-     "compare:--output merge:--output embed:--output pretrain:--output model/smooth:--output "
+     "compare:--output merge:--output embed:--output pretrain:--output model/convert:--output "
      "model/client-part:--output "},
     {"PATH", " --notes input target "},
     {"RUN", " --run --resume --finish --from-adapter "},

@@ -141,7 +141,7 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
   if (config->rope_scaling.kind == RopeScalingKind::factors) {
     return Error{Errc::unsupported,
                  "this model's rope divisors cannot be written exactly in a config.json; write the "
-                 "model as a folder (hippocrypt model smooth --strength 0), serve that, and make "
+                 "model as a folder (hippocrypt model convert), serve that, and make "
                  "the hospital's part from it"};
   }
   for (const char* weights : weight_file_names) {

@@ -131,7 +131,7 @@ TEST_F(ModelProgramTest, InspectsShapeCostsAndErrors) {
   expect_refused(run({"model", "inspect", "absent"}), 1, {"absent"});
 }
 
-TEST_F(ModelProgramTest, SmoothsOutlierChannelsThatInspectWarnsOf) {
+TEST_F(ModelProgramTest, InspectWarnsOfOutlierChannels) {
   model::Model model = base();
   Matrix& weights = model.base.at({1, model::LinearGroup::gate_up});
   for (std::size_t r = 0; r < weights.rows(); ++r) weights(r, 3) *= 100.0F;
@@ -140,32 +140,13 @@ TEST_F(ModelProgramTest, SmoothsOutlierChannelsThatInspectWarnsOf) {
   ASSERT_TRUE(model::save_model_folder(model, model_folder(), {.tokens = *special}));
   const Outcome before = run({"model", "inspect", "model"});
   EXPECT_TRUE(contains(before.out, "the worst is channel 3 of layer 1 gate_up")) << before.out;
-
-  const auto said =
-      printed_json(run({"model", "smooth", "model", "even", "--strength", "1", "--json"}));
-  EXPECT_LT(said.at("relative_frobenius_after"), said.at("relative_frobenius_before"));
-  EXPECT_FALSE(contains(run({"model", "inspect", "even"}).out, "warning"));
-  const auto even = model::load_model_folder(folder() / "even");
-  ASSERT_TRUE(even.has_value()) << to_string(even.error());
-  EXPECT_EQ(largest_difference(logits(*even, nullptr), logits(model, nullptr)), 0.0);
-
-  write_bytes(folder() / "text", "Blood pressure 120/80. Discharged home in good condition.");
-  const Outcome by_text = succeeded(run({"model", "smooth", "model", "by_text", "--text", "text"}));
-  EXPECT_TRUE(contains(by_text.out, "the same function"));
-  EXPECT_EQ(
-      largest_difference(logits(model::load_model_folder(folder() / "by_text").value(), nullptr),
-                         logits(model, nullptr)),
-      0.0);
 }
 
-TEST_F(ModelProgramTest, SmoothRefusesWhatCannotBe) {
-  expect_refused(run({"model", "smooth", "model", "out", "--strength", "2"}), 2,
-                 {"--strength", "not in range"});
-  expect_refused(run({"model", "smooth", "model", "out", "--window", "0"}), 2, {"--window"});
-  expect_refused(run({"model", "smooth", "model", "out", "--text", "absent"}), 1, {"absent"});
-  write_bytes(folder() / "empty", "");
-  expect_refused(run({"model", "smooth", "model", "out", "--text", "empty"}), 1, {"no text"});
-  EXPECT_FALSE(std::filesystem::exists(folder() / "out"));
+TEST_F(ModelProgramTest, AConvertedModelComputesTheSame) {
+  succeeded(run({"model", "convert", "model", "copy"}));
+  const auto copy = model::load_model_folder(folder() / "copy").value();
+  EXPECT_EQ(largest_difference(logits(copy, nullptr), logits(base(), nullptr)), 0.0);
+  expect_refused(run({"model", "smooth", "model", "out"}), 2, {"model convert"});
 }
 
 }  // namespace

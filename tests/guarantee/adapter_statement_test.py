@@ -75,8 +75,8 @@ class AdapterStatementTest(FrontEndTest):
         base = ("--model", MODEL, "--adapter", "runs/plain/adapter")
         self.succeed("adapter", "export", *base, "--peft", "exported", "--gguf", "exported.gguf")
         self.succeed("merge", *base, "--out", "merged")
-        self.succeed("model", "smooth", "merged", "--out", "smoothed")
-        self.run_study("train", "on-merged", NOISE, "--set", "model.path=smoothed", "--allow-not-private")
+        self.succeed("model", "convert", "merged", "--out", "converted")
+        self.run_study("train", "on-merged", NOISE, "--set", "model.path=converted", "--allow-not-private")
         self.succeed("merge", "--model", "merged", "--adapter", "runs/on-merged/adapter", "--out", "twice")
         for folder in ("runs/plain/adapter", "runs/continued/adapter", "exported", "merged", "runs/on-merged/adapter"):
             statement = self.statement(folder)

@@ -38,7 +38,7 @@ class OptionsTest(ReadingTest):
         keys = schema["properties"]["hospital"]["items"]["properties"]["notes"]["properties"].keys() - {"path"}
         self.assertIn("similar_ids", keys)
         for command in ("notes check", "notes convert", "init", "extract", "eval perplexity", "eval extraction",
-                        "embed", "pretrain", "train-tokenizer", "cipher keygen", "cipher encode", "model smooth",
+                        "embed", "pretrain", "train-tokenizer", "cipher keygen", "cipher encode",
                         "attack token-cipher", "deidentify"):
             flags = self.succeed(*command.split(), "--help-all").partition("Reading notes:")[2]
             for key in keys:

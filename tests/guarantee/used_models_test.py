@@ -78,8 +78,6 @@ class UsedModelsTest(FrontEndTest):
         self.finish("train", "again.toml")
         self.assertEqual(self.statement("again")["status"], "private")
         self.assertIn("would not charge it", self.refusal("train", "again.toml", "--set=privacy.ledger=run"))
-        self.succeed("model", "smooth", MODEL, "--text", "piped.jsonl", "-o", "smoothed")
-        self.assertIn("without noise", self.refusal("train", "again.toml", "--set", "model.path=smoothed"))
         self.succeed("pretrain", "--notes", "piped.jsonl", "--tokenizer", MODEL / "tokenizer.json", "--steps", "1",
                      "--layers", "1", "-o", "pretrained")
         self.assertIn("without noise", self.refusal("train", "again.toml", "--set", "model.path=pretrained"))

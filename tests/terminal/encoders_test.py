@@ -139,7 +139,7 @@ class EncoderTest(ProgramTest):
         self.write_config(TAGS)
         model = f"--model={TAGS}"
         for command in (["generate", model, "--prompt=a"], ["eval", "perplexity", model, "--text=notes.jsonl"],
-                        ["model", "smooth", str(TAGS), "out"], ["train", "run.toml"], ["simulate", "run.toml"],
+                        ["model", "convert", str(TAGS), "out"], ["train", "run.toml"], ["simulate", "run.toml"],
                         ["classify", "notes.jsonl", model]):
             self.assertIn("`hippocrypt extract`", self.refusal(*command))
         for flag, remedy in (("--free", "leave out"),

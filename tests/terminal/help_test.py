@@ -82,7 +82,7 @@ class HelpTest(ProgramTest):
                                ("synth", "Number of patients (default: 100)"), ("synth", "to write (required)"),
                                ("ledger export", "--format {csv,json}"), ("generate", "One of --prompt, "),
                                ("init", "--federation FILE"), ("provision init", "--federation NAME"),
-                               ("eval perplexity", "--text FILE"), ("model smooth", "[OPTIONS] MODEL DIR\n")):
+                               ("eval perplexity", "--text FILE"), ("model convert", "[OPTIONS] MODEL DIR\n")):
             self.assertIn(words, helps()[command])
 
     def test_help_is_also_a_command(self) -> None:

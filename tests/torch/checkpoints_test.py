@@ -10,7 +10,7 @@ from with_torch import PYTHON, TorchTest
 
 class CheckpointsTest(TorchTest):
     def weights_of(self, name: str) -> bytes:
-        self.succeed("model", "smooth", name, f"{name}-copy", "--strength=0")
+        self.succeed("model", "convert", name, f"{name}-copy")
         return (self.folder / f"{name}-copy/model.safetensors").read_bytes()
 
     def test_every_container_and_layout_is_read(self) -> None:

@@ -225,8 +225,8 @@ std::vector<Notice> outlier_warnings(const model::ModelConfig& config,
           "{} of {} matrices have input channels with weights {:g} times the median "
           "channel's or more,\nwhich make int8 quantization coarse; the worst is channel {} of "
           "layer "
-          "{} {} with {:.0f} times.\n`hippocrypt model smooth` can rescale them in the matrices "
-          "that follow a norm (qkv, gate_up).",
+          "{} {} with {:.0f} times.\n`hippocrypt eval perplexity` with `--backend plain-fp32` "
+          "and with your backend shows what that costs.",
           count, reports.size(), model::outlier_ratio, worst->outliers.largest_index,
           worst->site.block, model::to_string(worst->site.group), worst->outliers.largest_ratio))};
 }

@@ -5,7 +5,6 @@
 #include "model/linear/composed_weights.hpp"
 #include "model/linear/model_packer.hpp"
 #include "model/linear/packed_oracle.hpp"
-#include "model/linear/smoothing.hpp"
 #include "model/lora/lora_merge.hpp"
 #include "model/lora/unit_gradient.hpp"
 #include "model/transformer/transformer.hpp"
@@ -176,7 +175,6 @@ TEST_P(EncoderLayers, RefusesWhatOnlyADecoderCanDo) {
   EXPECT_FALSE(transformer.logits(batch, nullptr, LogitPositions::all));
   EXPECT_FALSE(transformer.forward_backward(batch, adapter, Trainable::both));
   EXPECT_FALSE(offer_composed(model, 1));
-  EXPECT_FALSE(smooth_model(model, 0.5, nullptr));
   EXPECT_FALSE(LoraConfig::create({2, 2, {LoraTarget::down}}, model.config));
 }
 
