@@ -15,6 +15,7 @@ bool RetiredSetting::has_lost(std::string_view value) const {
 
 std::span<const RetiredSetting> retired_settings() {
   static constexpr std::array rows{
+      RetiredSetting{"adapter.mode", "rolora", "this mode has been removed; use ffa or lora", true},
       RetiredSetting{"aggregation.variant", "",
                      "the adaptive strategies always follow Flower; leave it out"},
       RetiredSetting{"aggregation.strategy", "scaffold",

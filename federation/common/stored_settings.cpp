@@ -109,6 +109,8 @@ void restore_settings(std::span<const Setting> stored, FederationConfig& config)
   list.restore("model", config.model, is_whole);
   list.restore("task", config.task, is_whole);
   list.restore("head", config.head, is_whole);
+  if (std::ranges::contains(stored, Setting{"adapter.mode", to_string(AdapterMode::rolora)}))
+    config.adapter.mode = AdapterMode::rolora;  // No file can choose it.
   list.restore("adapter", config.adapter, is_whole);
   list.restore("training", config.training, is_whole);
   list.restore("privacy", config.privacy, is_whole);

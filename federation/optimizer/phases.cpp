@@ -20,7 +20,7 @@ Phase TrainingPhases::at(std::uint64_t step) const {
   if (phase.turn_steps == 0) return phase;
   phase.turn = (step - phase.first_step) / phase.turn_steps;
   if (!phase.passes_model()) return phase;
-  phase.turn %= 2;  // In RoLoRA the two factors take turns, B first.
+  phase.turn %= 2;  // In the journal of a RoLoRA run, the two factors take turns, B first.
   phase.factors = phase.turn == 1 ? model::Trainable::a_only : model::Trainable::b_only;
   return phase;
 }

@@ -57,7 +57,7 @@ TEST_F(ApiEngineTest, OurTransformerAsAnEngineTrainsTheSameAdapterInEveryMode) {
   Config config = config_of({"a"}, "noise_multiplier = 0\nledger = 'run'\n");
   ASSERT_TRUE(config.set("training.optimizer", "sgd"));
   ASSERT_TRUE(config.set("training.learning_rate", 1.0));
-  for (const char* mode : {"ffa", "lora", "rolora", "fed-sb"}) {
+  for (const char* mode : {"ffa", "lora", "fed-sb"}) {
     ASSERT_TRUE(config.set("adapter.mode", mode));
     options_.engine = nullptr;
     const auto usual = trained_values(config);

@@ -24,7 +24,8 @@ TEST_P(BadValueTest, IsRefusedWithLineKeyValueAndRule) {
 const std::vector<BadValue> bad_values = {
     {"AdapterMode",
      "[adapter]\nmode = \"dora\"\n",
-     {":16: adapter.mode = 'dora': must be ffa, lora, rolora or fed-sb"}},
+     {":16: adapter.mode = 'dora': must be ffa, lora or fed-sb"}},
+    {"Rolora", "[adapter]\nmode = \"rolora\"\n", {"adapter.mode", "use ffa or lora"}},
     {"AdapterModeType",
      "[adapter]\nmode = 3\n",
      {":16: adapter.mode = 3: must be a string in quotes, not the number 3"}},

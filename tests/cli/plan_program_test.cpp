@@ -167,7 +167,7 @@ TEST_F(PlanProgramTest, SimulateComparesWithHospitalsAlone) {
 
 TEST_F(PlanProgramTest, SimulateComparesUnderSecureAggregationAndWithEveryKindOfUpdate) {
   const test_support::VerboseOutput verbose;
-  const std::vector<Words> kinds{{}, {"adapter.mode=\"fed-sb\""}, {"adapter.mode=\"rolora\""}};
+  const std::vector<Words> kinds{{}, {"adapter.mode=\"fed-sb\""}, {"adapter.mode=\"lora\""}};
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     SCOPED_TRACE(i);
     const Words overrides =

@@ -22,7 +22,9 @@ CLIP = 0.01
 SCALE = 2.0 ** 40
 # Sums are read as floats.
 ROUNDING = 1e-5
-MODES = ("ffa", "lora", "rolora", "fed-sb")
+MODES = ("ffa", "lora", "fed-sb")
+# These go with four adapters.
+MODES_IN_TURN = ("ffa", "lora", "ffa", "fed-sb")
 CLIPPING = ("flat", "per_layer", "adaptive")
 NOTES = ("Chest pain for two days.", "She was seen in the clinic today with a cough.", "Started on {} last week.",
          "No fever.", "He reports a rash on both arms.")
@@ -132,8 +134,6 @@ class NeighboursTest(ProgramTest):
         return {name: journalled_sum(self.folder / "runs/step/hospitals" / name) for name in HOSPITALS}
 
     def check_local(self, adapter: Adapter, mode: str, clipping: str, *settings: str, **variables: str) -> None:
-        if mode == "rolora" and clipping != "adaptive":
-            settings += ("run.rounds=2",)  # The second round trains A.
         with self.subTest(adapter=adapter, mode=mode, clipping=clipping, settings=settings):
             sums = self.sums(adapter, mode, f"privacy.clipping={clipping}", *settings, **variables)
             for p in LEFT_OUT:
@@ -185,7 +185,7 @@ class NeighboursTest(ProgramTest):
     def test_float_weights(self) -> None:
         self.prepare("encryption.oracle=plain-fp32")
         # The backend changes only the frozen products, so each adapter is enough in one mode.
-        for case in zip(ADAPTERS, ("ffa", "rolora", "lora", "fed-sb", "lora"), itertools.cycle(CLIPPING)):
+        for case in zip(ADAPTERS, ("ffa", "ffa", "lora", "fed-sb", "lora"), itertools.cycle(CLIPPING)):
             self.check_local(*case)
 
     def test_other_kernels_and_activations_on_disk(self) -> None:
@@ -198,7 +198,7 @@ class NeighboursTest(ProgramTest):
     def test_a_packed_model(self) -> None:
         self.prepare('adapter.targets=["q", "k", "v", "o"]', hidden=512, ffn=5120)
         self.assertEqual(len(list(self.folder.glob("home/.cache/hippocrypt/packed/*.packed"))), 1)
-        modes = ("ffa", "rolora", "lora", "fed-sb", "lora")
+        modes = ("ffa", "ffa", "lora", "fed-sb", "lora")
         for case in zip(ADAPTERS, modes, itertools.cycle(CLIPPING)):
             self.check_local(*case)
 
@@ -217,7 +217,7 @@ class NeighboursTest(ProgramTest):
         self.prepare("adapter.blocks=last:1", "training.hidden_states=keep", "privacy.patients=5",
                      "training.reuse_hidden_states=true")
         overflowing_states = Adapter(0.05, word=MODEL_WORD)
-        for adapter, mode in zip((HONEST, CANCELLING, OVERFLOWING, overflowing_states), MODES, strict=True):
+        for adapter, mode in zip((HONEST, CANCELLING, OVERFLOWING, overflowing_states), MODES_IN_TURN, strict=True):
             self.check_local(adapter, mode, "flat")
             self.assertEqual(len(list(self.folder.glob("runs/hidden_states/*.states"))), len(HOSPITALS))
         self.check_server(overflowing_states, "ffa", "flat", noise=0.05)
@@ -225,7 +225,7 @@ class NeighboursTest(ProgramTest):
     def check_windows(self, *task: str) -> None:
         self.prepare(*task, "task.window=20", "training.max_note_tokens=48", "training.max_patient_tokens=96",
                      "encryption.train_tiles=4")
-        for case in zip((HONEST, HUGE, CANCELLING, HONEST), MODES, itertools.cycle(CLIPPING)):
+        for case in zip((HONEST, HUGE, CANCELLING, HONEST), MODES_IN_TURN, itertools.cycle(CLIPPING)):
             self.check_local(*case)
         self.check_local(HONEST, "lora", "flat", "training.activation_mib=0")
         self.check_server(HONEST, "lora", "flat", noise=0.05)
@@ -256,7 +256,8 @@ class NeighboursTest(ProgramTest):
     def test_lora_under_a_head(self) -> None:
         self.prepare_encoder("task.type=extraction", 'task.kinds=["day"]', 'task.assertions=["absent"]', "run.rounds=2")
         # An adaptive norm would differ between the hospitals by the second round.
-        for case in zip((HONEST, Adapter(0.05, head=1e6), CANCELLING, HUGE), MODES, itertools.cycle(CLIPPING[:2])):
+        adapters = (HONEST, Adapter(0.05, head=1e6), CANCELLING, HUGE)
+        for case in zip(adapters, MODES_IN_TURN, itertools.cycle(CLIPPING[:2])):
             self.check_local(*case)
         self.check_server(Adapter(0.01, head=1e6), "ffa", "flat", noise=0.3)
 

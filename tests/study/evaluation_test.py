@@ -75,7 +75,7 @@ class EvaluationTest(FrontEndTest):
         self.assertEqual(evaluation["after"]["value"], min(losses))
 
     def test_the_loss_is_that_of_the_adapter_in_every_mode(self) -> None:
-        for setting in ("adapter.mode=fed-sb", "adapter.mode=rolora", "encryption.oracle=encrypted"):
+        for setting in ("adapter.mode=fed-sb", "adapter.mode=lora", "encryption.oracle=encrypted"):
             with self.subTest(setting):
                 result = self.simulate(*NEARLY_EXACT, setting, "training.learning_rate=0.05", "evaluation.clip=15",
                                        "evaluation.epsilon=100000")

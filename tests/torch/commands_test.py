@@ -45,7 +45,7 @@ class CommandsTest(TorchTest):
         self.assertNotIn("steps", self.result("budget", "study", "--statement")["hospitals"][0])
 
     def test_training_in_each_precision(self) -> None:
-        exact = flags("privacy.noise_multiplier=0", "adapter.mode=rolora", "training.learning_rate=0.02")
+        exact = flags("privacy.noise_multiplier=0", "adapter.mode=lora", "training.learning_rate=0.02")
         ours = self.result("simulate", "study.toml", *exact)
         gain = ours["loss_before"] - ours["loss_after"]
         self.assertGreater(gain, 0.5)

@@ -7,8 +7,7 @@ namespace {
 
 using namespace settings;
 
-constexpr std::array adapter_modes{AdapterMode::ffa, AdapterMode::lora, AdapterMode::rolora,
-                                   AdapterMode::fed_sb};
+constexpr std::array adapter_modes{AdapterMode::ffa, AdapterMode::lora, AdapterMode::fed_sb};
 constexpr std::array optimizers{OptimizerKind::sgd, OptimizerKind::adamw};
 constexpr std::array schedules{ScheduleKind::constant, ScheduleKind::linear, ScheduleKind::cosine};
 constexpr std::array losses{LossTokens::all, LossTokens::completion};
@@ -16,6 +15,11 @@ constexpr std::array backprops{Backprop::exact, Backprop::top_gradient};
 constexpr std::array keepings{StateKeeping::automatic, StateKeeping::keep, StateKeeping::recompute};
 constexpr RealRule decay{"of 0 or more, and below 1", 0, 1, Includes::low};
 constexpr IntegerRule count{1, 1'000'000};
+
+/// Only a stored run has RoLoRA.
+Field mode_choice(AdapterMode& mode) {
+  return mode == AdapterMode::rolora ? choice(mode, std::array{mode}) : choice(mode, adapter_modes);
+}
 
 }  // namespace
 
@@ -230,7 +234,7 @@ SettingRows settings_of(HeadConfig& config) {
 
 SettingRows settings_of(AdapterConfig& config) {
   return {
-      {"mode", choice(config.mode, adapter_modes), Use::result,
+      {"mode", mode_choice(config.mode), Use::result,
        "which LoRA factors are trained "
        "([strategies.md](reference/strategies.md#which-factors-are-trained))"},
       {"rank", whole(config.rank, {1, 1024}), Use::result, "LoRA rank"},

@@ -193,4 +193,16 @@ TEST(RunSettingsTest, NamesTheFirstDifferenceAndBothValues) {
 }
 
 }  // namespace run_settings_test
+TEST(RunSettingsTest, AStoredRunKeepsRoloraButCannotResume) {
+  FederationConfig then, restored;
+  then.hospitals.resize(1);
+  then.adapter.mode = AdapterMode::rolora;
+  const std::vector<Setting> stored = run_settings(then, 0);
+  restore_settings(stored, restored);
+  EXPECT_EQ(restored.adapter.mode, AdapterMode::rolora);
+  const Status resumed = check_same_settings(stored, stored);
+  ASSERT_FALSE(resumed);
+  EXPECT_TRUE(resumed.error().detail.contains("hippocrypt finish"));
+}
+
 }  // namespace hippocrypt::federation
