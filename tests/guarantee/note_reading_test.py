@@ -197,7 +197,7 @@ class FirstRulesTest(FrontEndTest):
 
     def test_joined_patients_end_parallel_composition_and_hide_no_withdrawal(self) -> None:
         self.notes.write_text(self.export + self.MERGE)
-        self.assertNotIn("now held out", self.finish("eval", "--run", "federation"))
+        self.assertNotIn("now held out", self.refusal("eval", "extraction", "--run", "federation"))
         self.assertIn("other patients may be held out", self.finish("train", "federation.toml"))
         self.succeed("withdraw", "p2", "--yes")
         self.assertIn("withdrawn under IDs that it links", self.refusal("train", "federation.toml"))
@@ -205,7 +205,7 @@ class FirstRulesTest(FrontEndTest):
     def test_a_withdrawal_does_not_explain_a_change_of_unknown_rules(self) -> None:
         self.succeed("withdraw", "p7", "--yes")
         self.notes.write_text(self.export.replace("Biopsy", "Smear") + self.MERGE)
-        self.assertIn("patients that are now held out", self.refusal("eval", "--run", "federation"))
+        self.assertIn("patients that are now held out", self.refusal("eval", "extraction", "--run", "federation"))
 
 
 if __name__ == "__main__":
