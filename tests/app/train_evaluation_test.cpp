@@ -50,6 +50,7 @@ class TrainEvaluationTest : public StudyTest {
     RunOptions stopping = options_;
     stopping.stop = stop.get_token();
     stopping.on_event = [&](const Event& event) {
+      heard_.push_back(event);
       const auto* step = std::get_if<events::Step>(&event);
       if (step != nullptr && step->round == round) stop.request_stop();
     };
