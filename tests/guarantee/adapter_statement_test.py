@@ -75,7 +75,7 @@ class AdapterStatementTest(FrontEndTest):
         base = ("--model", MODEL, "--adapter", "runs/plain/adapter")
         self.succeed("adapter", "export", *base, "--peft", "exported", "--gguf", "exported.gguf")
         self.succeed("merge", *base, "--out", "merged")
-        self.succeed("model", "convert", "merged", "--out", "converted")
+        self.succeed("model", "convert", "merged", "--output", "converted")
         self.run_study("train", "on-merged", NOISE, "--set", "model.path=converted", "--allow-not-private")
         self.succeed("merge", "--model", "merged", "--adapter", "runs/on-merged/adapter", "--out", "twice")
         for folder in ("runs/plain/adapter", "runs/continued/adapter", "exported", "merged", "runs/on-merged/adapter"):
