@@ -102,7 +102,7 @@ TEST_F(FinishTest, ComputesAWhiteningThatWasNotKept) {
 }
 
 TEST_F(FinishTest, ReplaysTheSelectionOfWords) {
-  train_and_kill("none",
+  train_and_kill(in_source("data/encoder"),
                  labels_ + "matching = 2\nselected_words = true\n" +
                      "[head]\nlayer = 1\nrounds = 20\nlearning_rate = 1\n",
                  20, 11);

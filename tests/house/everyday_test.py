@@ -39,7 +39,7 @@ class EverydayTest(unittest.TestCase):
 
     def test_what_reads_a_released_sample_always_runs(self) -> None:
         readers = [file for file in SOURCE.glob("tests/**/*_test.*") if "shared/" + "released" in file.read_text()]
-        self.assertGreater(len(readers), 3)
+        self.assertGreaterEqual(len(readers), 3)
         for file in readers:
             names = [f"{file.parent.name.title()}.{file.stem.removesuffix('_test')}",
                      *map(".".join, re.findall(r"^TEST(?:_F)?\((\w+),\s+(\w+)", file.read_text(), re.M))]

@@ -77,7 +77,8 @@ class ConsentTest(StudyTest):
         self.succeed("train", "--resume=cut")
         stated = json.loads((self.folder / "runs/cut/adapter/privacy_statement.json").read_text())["runs"][-1]
         self.assertEqual(stated["bound"], bound)
-        self.assertGreater(stated["hospitals"][0]["delta"], 1.0099e-5)  # Each of its two runs adds 0.5 %.
+        # That release charged 0.5 % a run for overflows that full batches cannot have, here for 143 of 400 steps.
+        self.assertAlmostEqual(stated["hospitals"][0]["delta"] / 1e-5, 1 + 0.005 * (1 + 143 / 400), places=4)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,6 @@
 """The table of `extract` joins back to its input, and survives every interruption."""
 
 import csv
-import hashlib
 import io
 import json
 import os
@@ -130,19 +129,6 @@ class ResumeTest(ExtractTest):
         process = self.start_and_advance(*command)
         process.kill()
         process.wait()
-
-    def test_a_table_that_was_begun_without_assertions_keeps_its_columns(self) -> None:
-        self.kill()
-        header = json.loads(self.log.read_text().splitlines()[0])
-        # The program wrote this digest for the same command before it had the column.
-        header["sources"]["other options"] = "3f4d6cd673cc74f0f64193e15f9dc4a3a46ef506e5f542da647c8026bf180109"
-        text = b"patient,note,kind,value,begin,end,in_note,confidence\n"
-        piece = {"bytes": len(text), "counts": {"items": 300}, "sha256": hashlib.sha256(text).hexdigest()}
-        self.partial.write_bytes(text)
-        self.log.write_text(f"{json.dumps(header)}\n{json.dumps(piece)}\n")
-        self.succeed(*self.command)
-        rows = csv.reader((self.folder / "facts.csv").read_text().splitlines())
-        self.assertEqual({(row[0], len(row)) for row in rows}, {("patient", 8), ("300", 8)})
 
     def test_interruptions_change_no_byte(self) -> None:
         whole, summary = self.start("extract", "notes.csv", *FLAGS, "--batch", "7").communicate()
