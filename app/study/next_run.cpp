@@ -180,8 +180,7 @@ Result<StudyStart> choose_start(const std::filesystem::path& runs,
   const bool has_new_start = has_changed("adapter.start");
   if (!earlier.start_history.empty() && !has_new_start && !has_changed("run.name") &&
       !has_changed("model.path")) {
-    HIPPOCRYPT_TRY(auto origin,
-                   federation::ReceivedOrigin::decode(as_bytes(earlier.start_history)));
+    HIPPOCRYPT_TRY(auto origin, federation::ReceivedOrigin::of_start(earlier.start_history));
     return StudyStart{earlier.start, std::move(origin.first_adapter)};
   }
   if (begun) return kept_start(*begun);

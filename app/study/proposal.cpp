@@ -238,7 +238,7 @@ Status review_hospital(Proposal& proposal) {
   return {};
 }
 
-/// Reads the origin in the aggregator's status, or the start's history in an invitation.
+/// Reads the origin in the aggregator's status. A stored status may have none.
 Result<federation::ReceivedOrigin> offered_origin(const std::string& text) {
   if (text.empty()) return federation::ReceivedOrigin{};
   return federation::ReceivedOrigin::decode(as_bytes(text));
@@ -271,7 +271,9 @@ Result<StudyOffer> StudyOffer::read(const std::filesystem::path& file,
     HIPPOCRYPT_TRY_VOID(check_same_authority(file, invitation.authority, trusted));
   HIPPOCRYPT_TRY(auto settings, net::in_file(file, invited_settings(invitation)));
   HIPPOCRYPT_TRY(Bytes bytes, read_file(file, max_config_bytes));
-  HIPPOCRYPT_TRY(const auto origin, net::in_file(file, offered_origin(invitation.start_history)));
+  HIPPOCRYPT_TRY(
+      const auto origin,
+      net::in_file(file, federation::ReceivedOrigin::of_start(invitation.start_history)));
   const net::AuthorityFacts& facts = authority.authority();
   return StudyOffer{facts.federation,      facts.fingerprint, std::move(settings),
                     std::move(invitation), std::move(bytes),  origin.dependencies(),

@@ -105,6 +105,13 @@ Result<ReceivedOrigin> ReceivedOrigin::decode(ByteView document) {
                      study_origin_format, read);
 }
 
+Result<ReceivedOrigin> ReceivedOrigin::of_start(std::string_view history) {
+  if (history.empty()) return ReceivedOrigin{};
+  HIPPOCRYPT_TRY(auto start,
+                 decode_json(history, "the start's history", statement_format, &history_in));
+  return ReceivedOrigin{.first_adapter = std::move(start)};
+}
+
 std::vector<privacy::Dependency> ReceivedOrigin::dependencies() const {
   return {{"the aggregator's starting adapter", first_adapter},
           {"a base, start or other model that the study's parties use", used}};

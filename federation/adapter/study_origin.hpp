@@ -53,6 +53,8 @@ struct ReceivedOrigin {
 
   /// Errors: malformed, unsupported.
   static Result<ReceivedOrigin> decode(ByteView document);
+  /// Reads the history_text() of the start that an invitation names, or "". Errors: as above.
+  static Result<ReceivedOrigin> of_start(std::string_view history);
   std::vector<privacy::Dependency> dependencies() const;
   /// Says what the model will descend from, where that is more than a hospital was `told` so far.
   /// `hospitals` are passed to planned_statement.

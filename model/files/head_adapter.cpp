@@ -172,11 +172,9 @@ Status write_head_description(const HeadDescription& head, const std::filesystem
             {"layer", head.shape.layer},
             {"kind", head_kind_names.at(static_cast<std::size_t>(head.shape.kind))},
             {"outputs", head.shape.outputs},
-            {"model_options", options}};
-  if (head.shape.name_values > 0) {
-    file["name_values"] = head.shape.name_values;
-    file["scratch_values"] = head.shape.scratch_values;
-  }
+            {"model_options", options},
+            {"name_values", head.shape.name_values},
+            {"scratch_values", head.shape.scratch_values}};
   return write_file_atomically(path, as_bytes(json_text(file)));
 }
 

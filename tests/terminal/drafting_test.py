@@ -78,17 +78,19 @@ class DraftingTest(ProgramTest):
         notes = [self.write_table(f"{name}.csv", range(40 * at, 40 * at + 40), ("text", "part", "advice"))
                  for at, name in enumerate(names)]
         options = RUN | {"patients": "50", "patient": "none", "instruction": "Name the part.", "budget": "9",
-                         "noise": "own", "oracle": "plain-int8"}
+                         "noise": "own"}
+        form = options | {"oracle": "plain-int8"}
+        options["backend"] = "plain-int8"
         expected = self.by_init(options | {"notes": notes, "hospital": names})
         self.assertEqual(expected["task"]["answer_column"], ANSWER)
         self.assertEqual((expected["privacy"]["unit"], expected["privacy"]["ledger"]), ("note", "run"))
         self.assertEqual(self.by_python(dict(zip(names, notes, strict=True)), options), expected)
-        self.assertEqual(self.by_wizard(options | {"notes": notes, "hospitals": names}), expected)
+        self.assertEqual(self.by_wizard(form | {"notes": notes, "hospitals": names}), expected)
 
         self.succeed("study", "create", "ward", "--folder=centre", "--aggregator=localhost:8443",
                      *flags_of(options | {"hospital": names}))
-        self.console().ask("/api/study/create", options | {"name": "ward", "aggregator": "localhost:8443",
-                                                          "hospitals": names, "settings": SETTINGS})
+        self.console().ask("/api/study/create", form | {"name": "ward", "aggregator": "localhost:8443",
+                                                       "hospitals": names, "settings": SETTINGS})
         study = self.read("centre/aggregator/federation.toml")
         self.assertEqual(self.read("aggregator/federation.toml"), study)
         # A study has a private evaluation, and only its hospitals know their notes and the columns of the input.

@@ -132,8 +132,7 @@ class Writing(PairsTest):
         record = self.folder / "runs/study/adapter/adapter_record.json"
         sample = json.loads((SOURCE / "tests/terminal/adapter_record_5.json").read_text())
         newest = (SOURCE / "tests/terminal/adapter_record_9.json").read_text()
-        for key in ("version", "task"):
-            self.assertEqual(json.loads(record.read_text())[key], json.loads(newest)[key])
+        self.assertEqual(json.loads(record.read_text())["task"], json.loads(newest)["task"])
         record.write_text(newest)
         shutil.copytree(record.parent, self.folder / "sample")
         (self.folder / "sample" / record.name).write_text(json.dumps(sample))

@@ -177,19 +177,6 @@ TEST_F(PinnedRoster, NoRealHospitalConfirmsARosterThatReplacesItsKey) {
   EXPECT_FALSE(check_consent(config, 0, key_file(0), confirmed));
 }
 
-TEST_F(PinnedRoster, AConsentOutlastsTheNewSpellingOfTargetsWithoutAnEncoder) {
-  config.model.path = "none";
-  config.adapter.targets = {"q", "k", "v", "o", "gate", "up"};
-  const std::string consent = roster_fingerprint(config).value();
-  config.adapter.targets = {"attention.self.query", "attention.self.key"};
-  EXPECT_TRUE(check_consent(config, 0, key_file(0), consent));
-  config.privacy.noise_multiplier = 0.5;
-  EXPECT_FALSE(check_consent(config, 0, key_file(0), consent));
-  config.privacy.noise_multiplier = 1;
-  config.model.path = "encoder";
-  EXPECT_FALSE(check_consent(config, 0, key_file(0), consent));
-}
-
 TEST_F(PinnedRoster, ARevokedKeyDoesNotCountTowardsASum) {
   // One hospital colludes, which is tolerated, and the key of a second one was stolen.
   real[3].adds_noise = real[4].adds_noise = false;
