@@ -44,9 +44,12 @@ std::string model_with_same_weights(const std::filesystem::path& file) {
   for (const auto& other : folder_entries(run_of_checkpoint(file) / "..")) {
     const auto name = find_base_configuration((other / "adapter").string());
     const auto bundle = name ? model::open_model(*name) : name.error();
-    if (bundle && std::ranges::contains(state->settings,
-                                        federation::weights_setting(model_identity(*bundle))))
-      return *name;
+    if (!bundle) continue;
+    // `train` stores the first hash, and a simulation the second.
+    for (const Hash256& weights : {model_identity(*bundle), model_fingerprint(*bundle)}) {
+      if (std::ranges::contains(state->settings, federation::weights_setting(weights)))
+        return *name;
+    }
   }
   return {};
 }

@@ -75,8 +75,9 @@ TEST_F(ReleasedProgramTest, AStoppedRunIsNotResumedButFinishedWithAllItsSteps) {
     EXPECT_NE(refused.exit_code, 0);
     EXPECT_TRUE(refused.err.contains("finish")) << refused.err;
   }
+  // Nothing then names their base model, which is found by the hash of its weights.
+  ASSERT_TRUE(fs::remove(folder() / "study.toml"));
   EXPECT_EQ(printed_json(run({"finish", "killed", "--json"})).at("rounds"), 38);
-  // It does not name its base model, which is found by the hash of its weights.
   EXPECT_EQ(printed_json(run({"finish", "cut", "--json"})).at("rounds"), 30);
   EXPECT_TRUE(fs::exists(folder() / "runs/cut/checkpoints/step_000000000091.ckpt"));
   EXPECT_EQ(budget_of("cut").at("epsilon").get<double>(), before);
