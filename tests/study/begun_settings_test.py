@@ -3,7 +3,7 @@
 import re
 import unittest
 
-from parties import EVERY_PATIENT, HOSPITALS, StudyTest
+from parties import EVERY_PATIENT, HOSPITALS, StudyTest, content_of
 
 RATE = "0.0123"
 
@@ -31,9 +31,10 @@ class BegunSettings(StudyTest):
 
         state = self.folder / HOSPITALS[0] / "state"
         state.rename(self.folder / "aside")
-        accounts = self.files_of(f"{HOSPITALS[0]}/accounts")
+        (ledger,) = self.folder.glob(f"{HOSPITALS[0]}/accounts/**/ledger.sqlite")
+        charged = content_of(ledger)
         self.assertRegex(" ".join(self.join(HOSPITALS[0]).ends(1).split()), f"training.learning_rate = {RATE}, but")
-        self.assertEqual(self.files_of(f"{HOSPITALS[0]}/accounts"), accounts)
+        self.assertEqual(content_of(ledger), charged)
 
         state.rename(self.folder / "refused")
         (self.folder / "aside").rename(state)

@@ -14,10 +14,10 @@ ANSWERS = ("--epsilon=8", "--patients=1000", "--practice", "--backend=plain-int8
 
 
 class HeadRecipe(ProgramTest):
-    def init(self, *flags: str, model: Path = ENCODER, notes: list[Path] = NOTES) -> str:
-        for path in notes:
+    def init(self, *flags: str, model: Path = ENCODER) -> str:
+        for path in NOTES:
             (self.folder / path.name).write_text("".join(path.read_text().splitlines(keepends=True)[:20]))
-        return self.succeed("init", "--model", model, "--notes", *(path.name for path in notes), *ANSWERS, *flags)
+        return self.succeed("init", "--model", model, "--notes", *(path.name for path in NOTES), *ANSWERS, *flags)
 
     def plan(self, *settings: str) -> dict[str, Any]:
         flags = [f"--set={setting}" for setting in settings]
@@ -28,7 +28,7 @@ class HeadRecipe(ProgramTest):
         return {row["key"]: row["value"] for row in self.plan(*settings)["derived"]}
 
     def test_a_head_for_single_words_gets_these_values(self) -> None:
-        self.assertIn("trains a head on its layer 2.", self.init("--set=task.tagging=words", notes=NOTES[:1]))
+        self.assertIn("trains a head on its layer 2.", self.init("--set=task.tagging=words"))
         keys = ("head.rounds", "run.rounds", "privacy.sampling_rate", "head.learning_rate", "training.learning_rate")
         for setting, expected in (("training.effort=standard", ["60", "60", "1", "18", None]),
                                   ("training.effort=thorough", ["48", "72", "0.25", "15", "0.038"]),
