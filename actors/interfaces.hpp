@@ -2,6 +2,8 @@
 // The interfaces of the three parties' actors. A run has an observer besides, an untyped handle
 // (observer.hpp).
 
+#include <cstdint>  // CAF needs it first.
+
 #include <caf/typed_actor.hpp>
 
 #include "actors/messages.hpp"

@@ -2,6 +2,8 @@
 // What the observer of a run hears, by (deliver_atom, HeardPointer): values that never leave the
 // process.
 
+#include <cstdint>  // CAF needs it first.
+
 #include <caf/actor.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/send.hpp>

@@ -235,7 +235,7 @@ class RunAudit {
     HIPPOCRYPT_TRY_VOID(audit_sensitivity(hospital->name, options, steps));
     progress_.advance(1);
     if (config_->privacy.constant_time) {
-      for (const federation::Stage& stage : federation::Parts{*config_}.stages()) {
+      for (const federation::Stage& stage : federation::Parts{options.config}.stages()) {
         if (stage.steps == 0) continue;
         HIPPOCRYPT_TRY_VOID(
             add_or_skip(hospital->name, check_round_time(options, steps, !stage.passes_model())));
@@ -290,7 +290,7 @@ class RunAudit {
             add_or_skip(hospital.name, check_feature_traffic(site_options(*index))));
         progress_.end("done");
       }
-      if (!federation::Parts{*config_}.model_stage()) return {};
+      if (!config_ || !federation::Parts{*config_}.model_stage()) return {};
       const std::size_t usual = request_.quick ? 8 : 30;
       const std::size_t steps = request_.server_steps > 0 ? request_.server_steps : usual;
       progress_.begin("server's view of " + hospital.name, steps + 1);

@@ -16,12 +16,6 @@ namespace {
 constexpr const char* plain_software = "Hippocrypt, PEFT, llama.cpp and Ollama";
 constexpr const char* activated_software = "Hippocrypt, PEFT and llama-server";
 
-const federation::FederationConfig& of_kind(bool is_activated,
-                                            const federation::FederationConfig& own,
-                                            const federation::FederationConfig& other) {
-  return own.adapter.is_activated() == is_activated ? own : other;
-}
-
 /// Has no more digits than an estimate without a timed step deserves.
 std::string rough_duration(double seconds) {
   const double minutes = seconds / 60, hours = minutes / 60;
@@ -32,15 +26,15 @@ std::string rough_duration(double seconds) {
 }
 
 struct PlannedKind {
-  bool is_chosen;
-  std::uint64_t steps;
+  bool is_chosen = false;
+  std::uint64_t steps = 0;
   std::optional<double> seconds;
 };
 
 PlannedKind planned_kind(const RunPlan& plan, const federation::FederationConfig& other,
                          bool is_activated) {
-  const auto& config = of_kind(is_activated, plan.config, other);
-  const bool is_chosen = &config == &plan.config;
+  const bool is_chosen = plan.config.adapter.is_activated() == is_activated;
+  const auto& config = is_chosen ? plan.config : other;
   return {is_chosen, config.lora_steps(), is_chosen ? plan.run_seconds() : plan.seconds_of(config)};
 }
 
@@ -108,7 +102,7 @@ std::string kind_times_sentence(federation::FederationConfig own,
   federation::NoteTokens tokens;
   tokens.add(own, plan->data);
   const auto duration = [&](bool is_activated) {
-    const auto& config = of_kind(is_activated, own, other);
+    const auto& config = own.adapter.is_activated() == is_activated ? own : other;
     const federation::TimeModel time{config, *shape, found->circumstances.speeds};
     const std::uint64_t steps = config.lora_steps();
     return fmt::format("{} for {} step{}", rough_duration(time.of_run(tokens).total(steps)), steps,

@@ -130,11 +130,11 @@ std::filesystem::path LocalSite::features_folder() const {
 Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdapter& first,
                                    const Watcher& watcher) {
   if (config().head.rounds == 0 || config().evaluation.only) return {};
-  if (model_->first_part->has_store_for(first)) return {};
+  if (model().first_part->has_store_for(first)) return {};
   const FeatureSource source{
       config(), model_config_, *weights_,         oracle,           first,     trainer_->units(),
       heldout_, public_text_,  features_folder(), options_.threads, synthetic_};
-  return model_->first_part->open_store(source, watcher);
+  return model().first_part->open_store(source, watcher);
 }
 
 Status LocalSite::delete_at_end(const std::filesystem::path& cached) const {
@@ -143,11 +143,11 @@ Status LocalSite::delete_at_end(const std::filesystem::path& cached) const {
 }
 
 Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
-  if (model_->phases.parts().stored_rows()) {
+  if (model().phases.parts().stored_rows()) {
     HIPPOCRYPT_TRY(const auto first, first_values());
     return prepare_features(oracle, trainer_->adapter_of(first), watcher);
   }
-  if (!model_->last_stage.skips_inputs) return prepare_hidden_states(oracle, watcher);
+  if (!model().last_stage.skips_inputs) return prepare_hidden_states(oracle, watcher);
   if (oracle.get().engine() != nullptr) return {};  // An external engine keeps no inputs.
   if (sends_inputs(config())) HIPPOCRYPT_TRY_VOID(prepare_hidden_states(oracle, watcher));
   return prepare_inputs(oracle, watcher);
