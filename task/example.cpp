@@ -9,6 +9,7 @@
 #include "base/trim.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/label_spellings.hpp"
 #include "task/config/task_type.hpp"
 #include "task/notes/case_value.hpp"
 #include "task/notes/prompt_pair.hpp"
@@ -52,6 +53,8 @@ std::size_t place_of_value(std::string_view value, const TaskConfig& task,
   // Nearly all values are spelled as in the list, which may have thousands.
   auto found = std::ranges::find(labels, value, value_of);
   if (found == labels.end()) {
+    if (const std::size_t place = place_of_other_spelling(value, task, field); place < field.size)
+      return place;
     found = std::ranges::find(labels, label_key(value),
                               [&](std::string_view label) { return label_key(value_of(label)); });
   }

@@ -191,17 +191,18 @@ Status TaskSurvey::list_labels(TaskConfig& task, bool has_head) const {
     labelled += tally.notes;
     uses += tally.notes * cell.size();
     for (const std::string& value : cell) {
-      if (is_task_value(value)) by_key.emplace(label_key(value), without_outer_spaces(value));
+      if (is_task_value(value) && !is_listed(value))
+        by_key.emplace(label_key(value), without_outer_spaces(value));
     }
   }
   if (!task.labels.empty()) return {};
-  if (by_key.empty()) {
+  if (by_key.empty() && listed_.labels.empty()) {
     return Error{Errc::invalid_config,
                  "the notes have no labels; name their column with --label NAME, and add "
                  "--label-file FILE if it is in a table of its own"};
   }
-  const std::size_t count = by_key.size();
-  const bool are_unique = count > 20 && 2 * count > uses;
+  const std::size_t count = listed_.labels.size() + by_key.size();
+  const bool are_unique = by_key.size() > 20 && 2 * by_key.size() > uses;
   if (count > (has_head ? most_labels(task) : most_found_values) || are_unique ||
       count < (task.multi_label ? 1U : 2U)) {
     return Error{Errc::invalid_config,
@@ -212,6 +213,7 @@ Status TaskSurvey::list_labels(TaskConfig& task, bool has_head) const {
   }
   for (const auto& [key, label] : by_key) task.labels.push_back(label);
   std::sort(task.labels.begin(), task.labels.end(), is_listed_before);
+  task.labels.insert_range(task.labels.begin(), listed_.labels);
   return {};
 }
 
@@ -323,7 +325,7 @@ TaskSummary TaskSurvey::answer_summary(const TaskConfig& task) const {
   }
   if (task.instruction.empty() && task.prompt_template.empty())
     text += "--instruction tells the model in one public sentence what to write.\n";
-  return {std::move(text)};
+  return {text + code_advice(task)};
 }
 
 TaskSummary TaskSurvey::summary(const TaskConfig& task) const {
@@ -387,6 +389,9 @@ TaskSummary TaskSurvey::value_summary(const TaskConfig& task) const {
   if (!task.prompt_template.empty()) {
     const std::string quoted = nlohmann::json(task.prompt_template).dump();
     text += "template: " + shown(quoted, most_template_bytes) + '\n';
+  }
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (is_listed(values[i])) tallies[i] = {};  // A public value identifies nobody.
   }
   return {std::move(text), rare_values_warning(noun, values, tallies)};
 }

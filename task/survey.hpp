@@ -1,6 +1,7 @@
 #pragma once
 // Finds the task that notes are annotated for, with its kinds or labels, for `hippocrypt init`.
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -11,6 +12,7 @@
 
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
+#include "task/code_list.hpp"
 #include "task/config/annotated.hpp"
 #include "task/notes/note_file.hpp"
 
@@ -46,6 +48,14 @@ class TaskSurvey {
   /// Counts the annotations of one hospital's notes. Only propose and quoted_share need
   /// `counts_quotes`, which searches the notes for their facts.
   void add(const notes::NoteFile& file, bool counts_quotes = true);
+
+  /// Follows the last add(). A list then gives labels to the field with its name, or else to any
+  /// in which most notes have one of its values. They are codes or names, as the `earlier_labels`
+  /// of a start or else the notes have them. `column` is that of a task without named fields.
+  void take_lists(std::vector<CodeList> lists, const std::string& column,
+                  std::vector<std::string> earlier_labels);
+  /// Returns whether all of the task's labels come from those lists, and so none from the notes.
+  bool lists_all_labels(const TaskConfig& task) const;
 
   /// Completes what the user has `given`: type, kinds, labels, multi_label and template.
   /// `prefers_labels` says that the user has named the labels' column. Lists are sorted, so their
@@ -94,6 +104,14 @@ class TaskSurvey {
   Status list_labels(TaskConfig& task, bool has_head) const;
   /// Returns the survey of one field's values, as if they were the only labels.
   TaskSurvey of_field(const std::string& name) const;
+  /// Chooses the lists of a survey with one field, and spells its notes' labels as they do.
+  void apply_lists(std::span<const CodeList> lists, const std::string& field,
+                   std::span<const std::string> earlier_values, bool is_named_field);
+  std::size_t notes_within(const TaskConfig& listed) const;
+  std::vector<std::string> as_listed(const std::vector<std::string>& cell) const;
+  bool is_listed(const std::string& value) const {
+    return std::ranges::contains(listed_.labels, value);
+  }
   Status list_fields(TaskConfig& task) const;
   Result<std::string> leave_out_rare_of_fields(TaskConfig& task, const TaskConfig& given) const;
   TaskSummary field_summary(const TaskConfig& task) const;
@@ -104,6 +122,9 @@ class TaskSurvey {
   Result<std::string> leave_out_rare_values(TaskConfig& task, const TaskConfig& given) const;
   TaskSummary value_summary(const TaskConfig& task) const;
   TaskSummary answer_summary(const TaskConfig& task) const;
+  bool has_coded_answers() const;
+  /// Says what a classifier would gain, if the written answers are codes.
+  std::string code_advice(const TaskConfig& task) const;
   std::string shared_template(bool needs_whole_lines) const;
   /// Maps the key of each label that is not rare to a spelling that is not rare either.
   std::map<std::string, std::string> common_labels() const;
@@ -126,6 +147,9 @@ class TaskSurvey {
   std::vector<std::string> fields_;
   std::size_t uncoded_notes_ = 0;
   Cells labels_, answers_;
+  std::vector<CodeList> lists_;
+  std::vector<std::string> earlier_labels_;
+  TaskConfig listed_;  ///< Its labels are the values of the lists that apply.
   ValueTally prompts_;
   /// What all prompts begin and end with; nothing before the first prompt.
   std::optional<std::string> beginning_, ending_;

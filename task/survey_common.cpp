@@ -62,8 +62,10 @@ Result<std::string> TaskSurvey::leave_out_rare_values(TaskConfig& task,
     const auto labels = common_labels();
     const auto& kinds = kinds_for(task);
     for (const std::string& value : std::exchange(values, {})) {
-      if (has_labels ? !labels.contains(label_key(value))
-                     : !kinds.contains(value) || kinds.at(value).is_rare()) {
+      if (is_listed(value)) {
+        values.push_back(value);
+      } else if (has_labels ? !labels.contains(label_key(value))
+                            : !kinds.contains(value) || kinds.at(value).is_rare()) {
         rare.push_back(value);
       } else {
         values.push_back(has_labels ? labels.at(label_key(value)) : value);

@@ -63,6 +63,7 @@ TaskSurvey TaskSurvey::of_field(const std::string& name) const {
     if (!value.values().empty()) own.labelled_notes_ += tally.notes;
     own.labels_[value.values()].add(tally);
   }
+  own.apply_lists(lists_, name, values_of_field(earlier_labels_, name), true);
   return own;
 }
 

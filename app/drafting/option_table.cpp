@@ -156,8 +156,8 @@ DraftOptionRows rows_of_task(DraftOptions& options) {
       {"task_label_names", "--label-names", &task.label_names, "NAME",
        "Words that the model learns for numbers or codes, in the order of the labels"},
       {"names", "--names,--codes", &options.name_tables, "FILE",
-       "Names of the labels, which become public: a table with the columns field, value and name "
-       "or pattern, or a terminology; repeatable"},
+       "Public list of the valid labels: a table with codes, names or both, and optionally the "
+       "columns field, value and pattern; or a terminology; repeatable"},
       {"multi_label", "--multi-label", &task.multi_label, "",
        "Allow a note several labels, or none"},
       {"instruction", "--instruction", &task.instruction, "TEXT",

@@ -107,7 +107,9 @@ Result<task::TaskProposal> propose_task(const DraftOptions& options, const task:
   }
   if (given.labels.empty()) inherit_labels(of_start, proposal.task, user);
   if (options.accepts_found || !options.charges_account()) return proposal;
-  HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, given, of_start, user));
+  task::TaskConfig known = given;
+  if (survey.lists_all_labels(proposal.task)) known.labels = proposal.task.labels;
+  HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, known, of_start, user));
   return proposal;
 }
 
@@ -129,6 +131,7 @@ Result<std::vector<NotesSource>> choose_by_notes(DraftOptions& options,
   read_for_list(given, fields);
   HIPPOCRYPT_TRY(auto sources, survey_for_task(options, of_start, given, user, survey));
   user.note_all(survey.of_reading);
+  HIPPOCRYPT_TRY_VOID(survey_lists(options, of_start, survey));
   if (notes_decide) HIPPOCRYPT_TRY_VOID(settle_model_by_notes(options, given, survey, user));
   HIPPOCRYPT_TRY_VOID(survey.matches.summary());
   inherit_mention_details(of_start, given);

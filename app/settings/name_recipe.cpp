@@ -15,11 +15,16 @@
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::uint32_t name_steps = 40, selection_rounds = task::word_slices;
-constexpr double largest_name_batch = 4000;
+constexpr std::uint32_t name_steps = 40;
+constexpr double largest_name_batch = 4000, largest_counting_batch = 10'000;
 /// Selecting words pays from this product of patients and epsilon, and from more for each label.
 constexpr double least_selection_signal = 2000, selection_signal_per_label = 120;
+/// Counting words pays much sooner, except that fields with several values spread the gradient.
+constexpr double least_counting_signal = 1500, least_multi_label_counting_signal = 16'000;
 constexpr double largest_name_step = 20, name_step_times_noise = 0.025;
+/// Many labels take larger steps. Together they leave noise of about 1 on each weight.
+constexpr double noiseless_counting_step = 120, largest_counting_step = 600;
+constexpr double counting_step_times_noise = 0.052;
 /// With larger steps, a hospital's few patients would overwrite what a study has taught.
 constexpr double own_model_step = 6;
 /// The larger the encoder's share, the smaller the steps that do best on development splits.
@@ -54,14 +59,14 @@ class NameRecipe : OpenSettings {
     // Words beyond those of a start are worth only a selection that costs nothing.
     const bool selects =
         has_words_of_start ? pays && !is_private(config_.privacy) : config_.task.selected_words;
-    const std::uint32_t selection = selects ? selection_rounds : 0;
+    const std::uint32_t selection = selects ? selection_rounds() : 0;
     config_.head.selection_rounds = selection;
     if (config_.training.recipe == 0) return;
     set("run.steps_per_round", run.steps_per_round, 1U,
         "the hospitals' gradients are averaged after every step");
     // Blanks take a share of each gradient. A run that is large enough to select words can make up
     // for that with more steps.
-    const bool has_more = selects && is_private(config_.privacy) &&
+    const bool has_more = selects && is_private(config_.privacy) && !counts_words(config_.task) &&
                           std::ranges::any_of(config_.task.labels, task::is_no_value);
     const std::uint32_t steps = has_more ? 2 * name_steps : name_steps;
     const std::uint32_t rounds = (steps + run.steps_per_round - 1) / run.steps_per_round;
@@ -69,11 +74,14 @@ class NameRecipe : OpenSettings {
         selection > 0 ? fmt::format("the first {} select words", selection)
                       : "these train only the head");
     set("run.rounds", run.rounds, std::max(1U, config_.head.rounds), "those of the head");
-    sample(std::min(static_cast<double>(config_.privacy.patients), largest_name_batch),
+    const double batch = counts_words(config_.task) ? largest_counting_batch : largest_name_batch;
+    sample(std::min(static_cast<double>(config_.privacy.patients), batch),
            "few large batches need the least noise");
   }
 
  private:
+  std::uint32_t selection_rounds() const { return task::word_selection_rounds(config_.task); }
+
   /// Returns the rounds of the head, if the file gives them.
   std::uint32_t given_rounds() const {
     if (!is_open("head.rounds")) return config_.head.rounds;
@@ -81,13 +89,17 @@ class NameRecipe : OpenSettings {
   }
 
   bool selection_pays() const {
-    if (config_.task.labels.size() > task::most_labels_with_inputs || config_.evaluation.only ||
-        given_rounds() < 2 * selection_rounds ||
+    if (!task::may_select_words(config_.task) || config_.evaluation.only ||
+        given_rounds() < 2 * selection_rounds() ||
         (!is_open("run.steps_per_round") && config_.run.steps_per_round > 1) ||
         config_.aggregation.strategy_name() != to_string(federation::StrategyKind::fedavg))
       return false;
-    return !is_private(config_.privacy) ||
-           signal() >= least_selection_signal + selection_signal_per_label *
+    if (!is_private(config_.privacy)) return true;
+    if (task::counts_words(config_.task)) {
+      return signal() >= (has_multi_label(config_.task) ? least_multi_label_counting_signal
+                                                        : least_counting_signal);
+    }
+    return signal() >= least_selection_signal + selection_signal_per_label *
                                                     static_cast<double>(config_.task.labels.size());
   }
 };
@@ -106,7 +118,16 @@ std::optional<double> name_step_size(const federation::FederationConfig& config,
   if (!config.task.matches_names()) return {};
   const double share = head_traits(config.task).encoder_share;
   const double damping = 1 + encoder_curvature * share * share;
-  if (!is_private(config.privacy))
+  const bool is_noisy = is_private(config.privacy);
+  if (counts_words(config.task) && config.task.selected_words &&
+      (is_noisy || config.adapter.start.empty())) {
+    if (!is_noisy) return noiseless_counting_step;
+    const auto steps = static_cast<double>(config.head_steps()) - config.head.selection_rounds;
+    const double noise =
+        step_noise(config, hospitals) * std::sqrt(std::max(steps / name_steps, 1.0));
+    return std::min(largest_counting_step, counting_step_times_noise / noise);
+  }
+  if (!is_noisy)
     return (config.adapter.start.empty() ? largest_name_step : own_model_step) / damping;
   return std::min(largest_name_step, name_step_times_noise / step_noise(config, hospitals)) /
          damping;
@@ -160,19 +181,19 @@ Status check_name_features(const Document& document, const federation::Federatio
                             "needs an encoder or \"none\" as model.path; leave it out");
   if (!task.matches_names() && (task.selected_words || !task.names->empty())) {
     return document.problem_at_first({"task.names", "task.selected_words"},
-                                     "needs a head with name features; set task.matching = 2, and "
+                                     "needs a head with name features; set task.matching = 3, and "
                                      "start from no head without them");
   }
   if (!task.reads_context() && names_of_fields(task).size() > task.fields.size())
-    return document.problem(
-        "task.names",
-        "names a field, which needs task.matching = 2; set that, and start from no older head");
-  if (task.selected_words && task.labels.size() > task::most_labels_with_inputs) {
+    return document.problem("task.names",
+                            "names a field, which needs task.matching = 2 or 3; set that, and "
+                            "start from no older head");
+  if (task.selected_words && !task::may_select_words(task)) {
     return document.problem_at_first(
         {"task.selected_words", "task.labels"},
-        fmt::format("words are selected for at most {} labels; set task.selected_words = false",
-                    task::most_labels_with_inputs));
+        "the labels are too many for selected words; set task.selected_words = false");
   }
+  const std::uint32_t selection_rounds = task::word_selection_rounds(task);
   if (config.head.selection_rounds == 0 ||
       (config.head.rounds > selection_rounds &&
        config.aggregation.strategy_name() == to_string(federation::StrategyKind::fedavg)))

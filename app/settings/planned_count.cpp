@@ -47,10 +47,11 @@ std::vector<federation::Setting> rules_of_count(const Document& settings,
   std::vector<federation::Setting> rules;
   for (const auto& [key, is_first] :
        {std::pair{"task.reading", task.writes_answers() && task.reading == 1},
-        {"task.structure", task.tagging == task::Tagging::mentions && task.structure == 1},
-        {"task.matching", task.matching == 1}}) {
+        {"task.structure", task.tagging == task::Tagging::mentions && task.structure == 1}}) {
     if (is_first && settings.find(key) == nullptr) rules.push_back({key, "1"});
   }
+  if (task.matches_names() && !task.reads_phrases() && settings.find("task.matching") == nullptr)
+    rules.push_back({"task.matching", std::to_string(task.matching)});
   return rules;
 }
 

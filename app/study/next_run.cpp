@@ -50,7 +50,7 @@ Result<std::vector<std::string>> label_settings(const federation::FederationConf
   }
   if (!additions.name_tables.empty()) settings.push_back(list_setting("task.names", *task.names));
   // With more labels the recipe might do without selected words, and a start would lose them.
-  if (task.selected_words && task.labels.size() <= task::most_labels_with_inputs)
+  if (task.selected_words && task::may_select_words(task))
     settings.emplace_back("task.selected_words=true");
   return settings;
 }

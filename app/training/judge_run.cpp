@@ -221,8 +221,8 @@ Result<task::JudgedScores> measure_start_and_result(const FinishedRun& run, RunC
   const HeldoutSample& sample = shared.sample;
   task::JudgedScores scores{
       .model = {}, .is_start_lost = run.start.is_lost, .unknown_answers = unknown_answers_of(run)};
-  // Beating an untrained head proves nothing, so a new head only gets its score.
-  if (!began_with_new_head(run)) {
+  // Beating an untrained head proves nothing, unless it answers by the names of its labels.
+  if (!began_with_new_head(run) || run.config.task.matches_names()) {
     task::TaskMeasure& start = scores.start.emplace();
     HIPPOCRYPT_TRY(start, measure_locally(run, run.start.adapter, "before", shared, channel));
     start.model = run.start.name(run.config.task);

@@ -42,10 +42,14 @@ void warn_of_alike_labels(const task::TaskConfig& task, const NotesSurvey& surve
   std::vector<Names> names(task.labels.size());
   for (const task::LabelName& name : names_of_labels(task))
     names[name.label].insert(task::read_name_words(name.text, true).words);
+  const std::vector<task::ListedValue> listed = other_spellings(task);
   std::map<std::pair<std::string, Names>, std::vector<std::string>> by_names;
   for (const task::LabelField& field : label_fields(task)) {
-    for (std::size_t i = field.first; i < field.first + field.size; ++i)
-      by_names[{field.name, names[i]}].push_back(task.labels[i]);
+    for (std::size_t i = field.first; i < field.first + field.size; ++i) {
+      // The user cannot reword an official list.
+      if (listed[i].code.empty() && listed[i].name.empty())
+        by_names[{field.name, names[i]}].push_back(task.labels[i]);
+    }
   }
   warn_of_groups(by_names,
                  "have the same words; tell them apart by names or patterns, with --names", user);
@@ -119,15 +123,36 @@ std::string target_advice(const federation::FederationConfig& config, const Note
       basis, patients_needed(0.9));
 }
 
+/// Returns no list if the options name the labels.
+Result<std::vector<task::CodeList>> code_lists_of(const DraftOptions& options) {
+  std::vector<task::CodeList> all;
+  if (!options.given_task(options.task_type).labels.empty()) return all;
+  for (const std::string& file : options.name_tables) {
+    HIPPOCRYPT_TRY(const auto lists,
+                   task::read_code_lists(file, options.fields.encoding, options.publishes_task()));
+    all.append_range(lists);
+  }
+  return all;
+}
+
+std::string label_column(const DraftOptions& options) {
+  return options.fields.label.substr(0, options.fields.label.find('='));
+}
+
 }  // namespace
 
 Status read_labels_of_tables(DraftOptions& options) {
-  const task::TaskConfig given = options.given_task(options.task_type);
-  if (!given.labels.empty()) return {};
-  options.task.fields = given.fields;
-  for (const std::string& file : options.name_tables)
-    HIPPOCRYPT_TRY_VOID(task::add_labels_of_file(file, options.fields.encoding, options.task,
-                                                 options.publishes_task()));
+  HIPPOCRYPT_TRY(const auto lists, code_lists_of(options));
+  if (lists.empty()) return {};
+  options.task.fields = options.given_task(options.task_type).fields;
+  add_labels_of_lists(lists, options.task);
+  return {};
+}
+
+Status survey_lists(const DraftOptions& options, const task::TaskConfig& of_start,
+                    NotesSurvey& survey) {
+  HIPPOCRYPT_TRY(auto lists, code_lists_of(options));
+  survey.take_lists(std::move(lists), label_column(options), of_start.labels);
   return {};
 }
 
@@ -157,12 +182,14 @@ void use_newest_matching(DraftOptions& options) {
       notes::has_word("0 1", options.setting("task.matching")))
     return;
   task.matching = task::newest_matching;
+  if (!of_start.labels.empty()) task.matching = of_start.matching;
+  if (options.setting("task.matching") == "2") task.matching = 2;
   const bool learns_blanks = !task.fields.empty() || reading.uncoded == "none";
   const bool sets_lists =
       !options.setting("task.labels").empty() || !options.setting("task.label_names").empty();
   if (learns_blanks && !sets_lists && field_fault(task).empty()) add_no_values(task);
   // The only field has no name but that of its column.
-  const std::string column = reading.label.substr(0, reading.label.find('='));
+  const std::string column = label_column(options);
   if (task.fields.empty() && !task.multi_label && !of_start.is_declared() && !column.empty() &&
       column != "label")
     task.names.edit().push_back("label: " + column);

@@ -7,8 +7,12 @@
 namespace hippocrypt::app {
 
 /// Takes the labels from the tables of --names, unless the options list them. A study has no notes
-/// in which to find them. Errors: those of add_labels_of_file.
+/// in which to find them. Errors: those of read_code_lists.
 Status read_labels_of_tables(DraftOptions& options);
+
+/// Gives those tables to a survey of notes instead, with the same errors.
+Status survey_lists(const DraftOptions& options, const task::TaskConfig& of_start,
+                    NotesSurvey& survey);
 
 /// Unless the options or their start ask for older rules, lets a head read values in their context,
 /// and gives each named field with one value the value for "none". The only field gets it if the

@@ -25,7 +25,6 @@ void Head::weight_gradient(const HeadRows& rows, ConstMatrixView errors,
                            MatrixView gradient) const {
   const std::size_t width = rows.features.cols();
   gemm<float>(Transpose::yes, errors, Transpose::no, rows.features, gradient.columns(0, width));
-  if (width == gradient.cols()) return;
   const std::vector<float> ones(errors.rows(), 1.0F);
   gemm<float>(Transpose::yes, errors, Transpose::no, {ones.data(), ones.size(), 1},
               gradient.columns(width, 1));
@@ -49,8 +48,9 @@ HeadRows Head::rows_of_states(Windows windows, ConstMatrixView states) const {
   return rows(windows, std::move(pooled));
 }
 
-std::unique_ptr<const Head> make_head(const TaskConfig& task, std::span<const float> further) {
-  return head_layout(task).has_tags() ? make_word_head(task) : make_case_head(task, further);
+std::unique_ptr<const Head> make_head(const TaskConfig& task, std::span<const float> further,
+                                      double rate) {
+  return head_layout(task).has_tags() ? make_word_head(task) : make_case_head(task, further, rate);
 }
 
 }  // namespace hippocrypt::task

@@ -69,8 +69,9 @@ class PooledLabels final : public LabelTask {
 
 }  // namespace
 
-std::unique_ptr<const Head> make_case_head(const TaskConfig& task, std::span<const float> further) {
-  if (task.matches_names()) return std::make_unique<NameHead>(task, further);
+std::unique_ptr<const Head> make_case_head(const TaskConfig& task, std::span<const float> further,
+                                           double rate) {
+  if (task.matches_names()) return std::make_unique<NameHead>(task, further, rate);
   return std::make_unique<CaseHead>(task);
 }
 

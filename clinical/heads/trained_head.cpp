@@ -39,7 +39,11 @@ Result<HeadRows> rows_under_head(TaskModel& model, std::span<const TokenSequence
 }
 
 Result<Matrix> finite_logits(const TaskModel& model, const HeadRows& rows) {
-  Matrix logits = make_head(model.task(), model.name_values())->logits(*model.trained_head(), rows);
+  // Loading the weights of names takes time, and only rows with matches need them.
+  const bool has_matches = std::ranges::any_of(rows.matches, std::identity{});
+  const auto head =
+      make_head(model.task(), has_matches ? model.name_values() : std::span<const float>{});
+  Matrix logits = head->logits(*model.trained_head(), rows);
   if (std::ranges::all_of(logits.values(), [](float logit) { return std::isfinite(logit); }))
     return logits;
   return Error{Errc::not_finite,

@@ -1,7 +1,10 @@
 #include "clinical/writers/label_columns.hpp"
 
+#include <ranges>
+
 #include "clinical/classification/label_task.hpp"
 #include "clinical/pipeline/label_evidence.hpp"
+#include "task/config/label_spellings.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -12,6 +15,18 @@ constexpr const char* api_evidence_list = R"({"type": "array", "items": {"type":
     "value": {"type": "string"}, "text": {"type": "string"},
     "note": {"type": "string", "nullable": true}, "begin": {"type": "integer", "nullable": true},
     "end": {"type": "integer", "nullable": true}}}})";
+
+constexpr const char* api_confidence = R"({"type": "number",
+  "description": "The probability that the field's answer is exactly right."})";
+
+double confidence_of(std::span<const double> probabilities, std::span<const std::size_t> chosen,
+                     bool has_several) {
+  if (!has_several) return std::ranges::max(probabilities);
+  double all = 1;
+  for (std::size_t i = 0; i < probabilities.size(); ++i)
+    all *= std::ranges::contains(chosen, i) ? probabilities[i] : 1 - probabilities[i];
+  return all;
+}
 
 struct EvidencePart {
   const char *key, *ending, *schema;
@@ -44,6 +59,40 @@ struct FieldColumns {
   std::vector<std::size_t> chosen(const NoteResult& result) const {
     const auto found = result.reviewed.find(index);
     return found != result.reviewed.end() ? found->second : task::chosen_labels(result, field);
+  }
+
+  /// Adds a column with a cell for each answered value, which is a list if there may be several.
+  void add_of_values(const char* ending, const char* schema, const char* list_schema,
+                     std::function<Cell(const NoteResult&, std::size_t)> of_value) const {
+    const auto cell = [own = *this, of_value = std::move(of_value)](const NoteResult& result) {
+      if (result.is_open(own.index) && !result.reviewed.contains(own.index)) return Cell{};
+      Cell list = Cell::array();
+      for (const std::size_t i : own.chosen(result)) list.push_back(of_value(result, i));
+      if (own.field.multi_label) return list;
+      return list.empty() ? Cell{} : list.front();
+    };
+    columns.push_back({name(ending), field.multi_label ? list_schema : schema, cell});
+  }
+
+  /// Adds the codes of labels that are names, and the names of labels that are codes.
+  void add_other_spellings(std::span<const task::ListedValue> others) const {
+    for (const auto& [ending, member] :
+         {std::pair{"code", &task::ListedValue::code}, {"name", &task::ListedValue::name}}) {
+      const auto texts = others | std::views::transform(member) | std::ranges::to<std::vector>();
+      if (std::ranges::all_of(texts, &std::string::empty)) continue;
+      add_of_values(ending, R"({"type": "string"})", api_texts,
+                    [texts](const NoteResult&, std::size_t i) { return Cell(texts[i]); });
+    }
+  }
+
+  /// A reviewer's answer has no confidence. A blank has that of the value for "none".
+  void add_confidence() const {
+    const auto cell = [own = *this](const NoteResult& result) {
+      if (result.reviewed.contains(own.index)) return Cell{};
+      return Cell(as_in_table(confidence_of(own.field.of(result.probabilities), own.chosen(result),
+                                            own.field.multi_label)));
+    };
+    columns.push_back({name("confidence"), api_confidence, cell});
   }
 
   void add_likeliest(bool is_wide) const {
@@ -95,6 +144,7 @@ std::vector<LabelColumn> label_columns(const task::TaskConfig& task, bool has_th
                                        std::size_t kept_fields) {
   std::vector<LabelColumn> columns;
   const std::vector<task::LabelField> fields = label_fields(task);
+  const std::vector<task::ListedValue> others = other_spellings(task);
   const auto add_fields = [&](const char* name, bool (*is_listed)(const NoteResult&, std::size_t)) {
     const auto cell = [fields, is_listed](const NoteResult& result) {
       Cell names = Cell::array();
@@ -111,6 +161,8 @@ std::vector<LabelColumn> label_columns(const task::TaskConfig& task, bool has_th
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const FieldColumns own{fields[i], i, task::values_of_field(task.labels, fields[i].name),
                            columns};
+    own.add_other_spellings(fields[i].of(others));
+    if (task.reads_phrases()) own.add_confidence();
     const bool is_wide = is_too_wide(task, fields[i]);
     if (has_thresholds || is_wide) own.add_likeliest(is_wide);
     if (!head_traits(task).gives_evidence) continue;

@@ -24,7 +24,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 10};
+    false, 11};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 bool has_recorded_reading(const task::TaskConfig& task) {
@@ -82,7 +82,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
 
 void read_recorded_names(const nlohmann::json& value, task::TaskConfig& task) {
   const nlohmann::json& version = value.at("matching");
-  require_json((version == 1 || version == task::newest_matching) &&
+  require_json((version == 1 || version == 2 || version == task::newest_matching) &&
                type_of(task).has_key("matching"));
   version.get_to(task.matching);
   value.at("selected_words").get_to(task.selected_words);

@@ -136,8 +136,10 @@ void restore_settings(std::span<const Setting> stored, FederationConfig& config)
     if (rounds > 0 && other.is_enabled() && *count == std::to_string(other.count(rounds)))
       config.evaluation.before = other.before;
   }
-  if (config.task.selected_words != had_words)
-    config.head.selection_rounds = had_words ? 0 : task::word_slices;
+  // A run that has its words from a start selects none.
+  const bool selects =
+      config.task.selected_words && (!had_words || config.head.selection_rounds > 0);
+  config.head.selection_rounds = selects ? task::word_selection_rounds(config.task) : 0;
 }
 
 }  // namespace hippocrypt::federation

@@ -6,7 +6,7 @@
 #include <cstring>
 #include <limits>
 
-#include "model/core/wide_loops.hpp"
+#include "base/wide_loops.hpp"
 
 namespace hippocrypt::model {
 namespace {

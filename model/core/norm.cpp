@@ -3,10 +3,10 @@
 #include <type_traits>
 
 #include "base/parallel.hpp"
+#include "base/wide_loops.hpp"
 #include "model/core/column_kernels.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
-#include "model/core/wide_loops.hpp"
 
 namespace hippocrypt::model {
 namespace {

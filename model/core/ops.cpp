@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "base/parallel.hpp"
+#include "base/wide_loops.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/row_kernels.hpp"
-#include "model/core/wide_loops.hpp"
 
 namespace hippocrypt::model {
 namespace {

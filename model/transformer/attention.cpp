@@ -9,11 +9,11 @@
 
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
+#include "base/wide_loops.hpp"
 #include "model/core/column_kernels.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/row_kernels.hpp"
 #include "model/core/transpose.hpp"
-#include "model/core/wide_loops.hpp"
 #include "model/transformer/attention_tile.hpp"
 #include "model/transformer/gaussian_kernel.hpp"
 #include "model/transformer/seen_tokens.hpp"

@@ -9,15 +9,10 @@
 
 #include "base/parallel.hpp"
 #include "hippocrypt/check.hpp"
+#include "privacy/dp_sgd/grid_rounding.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
-
-/// Adding it to a double below 2^51 in size rounds that to a whole number, to even, and leaves the
-/// number in the low bits.
-constexpr double rounder = 0x1.8p52;
-/// No integer of a unit is larger; a unit that would need one is rejected by its norm.
-constexpr double largest = 0x1p46;
 
 enum class Direction : std::int64_t { in = 0, out = -1 };
 
@@ -30,12 +25,8 @@ double add_rounded(std::span<const float> values, double factor, Direction direc
   constexpr std::size_t lanes = 8;
   double squares[lanes] = {};
   const auto flip = static_cast<std::int64_t>(direction);  // (x ^ -1) - -1 = -x
-  const double limit = factor == 0.0 ? 0.0 : largest;
   const auto one = [&](std::size_t i, double& square) {
-    double value = static_cast<double>(values[i]) * factor;
-    value = value < limit ? value : limit;  // NaN too
-    value = value > -limit ? value : -limit;
-    const double rounded = value + rounder;
+    const double rounded = rounded_plus_rounder(values[i], factor);
     const std::int64_t whole =
         std::bit_cast<std::int64_t>(rounded) - std::bit_cast<std::int64_t>(rounder);
     sum[i] += (whole ^ flip) - flip;
@@ -71,13 +62,6 @@ double root_of_sum(std::span<const double> squares) {
   return std::sqrt(std::accumulate(squares.begin(), squares.end(), 0.0));
 }
 
-/// Bounds the squares of a unit's `size` integers. Their sum is off by less than 2^-53 a value,
-/// which the bound leaves out.
-double largest_square(const ClipRule& rule, std::size_t size) {
-  const double whole = rule.gradient_sensitivity();
-  return whole * whole * (1.0 - static_cast<double>(size + 16) * 0x1p-52);
-}
-
 }  // namespace
 
 double ClipRule::gradient_sensitivity() const {
@@ -110,23 +94,6 @@ void LotAccumulator::add(std::span<const float> gradient) {
   };
   for (std::size_t i = 0; i < squares.size(); ++i) squares[i] = square_of(layer(0, i, 0));
   add_units({1, layers_.size(), squares, layer}, 1);
-}
-
-void LotAccumulator::add_sparse(std::span<const std::uint32_t> places,
-                                std::span<const float> values) {
-  HIPPOCRYPT_CHECK(layers_.size() == 1 && places.size() == values.size());
-  // A place that came twice would add more than the norm says.
-  HIPPOCRYPT_CHECK(std::ranges::adjacent_find(places, std::greater_equal{}) == places.end() &&
-                   (places.empty() || places.back() < size()));
-  const double square = square_of(values);
-  const double factor = factors_of({1, 1, {&square, 1}, {}}).front();
-  SecretArray<std::int64_t> integers(values.size());
-  const std::span<std::int64_t> own = integers.reveal(), sum = sum_.reveal();
-  if (!(add_rounded(values, factor, Direction::in, own.data()) <= largest_square(rule_, size()))) {
-    ++rejected_;
-    return;
-  }
-  for (std::size_t i = 0; i < places.size(); ++i) sum[places[i]] += own[i];
 }
 
 void LotAccumulator::add_ranges(std::span<const ValueRange> ranges, std::span<const float> values) {

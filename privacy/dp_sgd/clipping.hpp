@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "base/factored_gradient.hpp"
 #include "base/secret.hpp"
 #include "privacy/dp_sgd/noise_grid.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
@@ -80,11 +81,13 @@ class LotAccumulator {
   /// NaN or an infinity adds nothing, not to the counter either, and is counted as rejected, and so
   /// is one whose integers exceed the sensitivity after all. gradient (size).
   void add(std::span<const float> gradient);
-  /// The same for a sum of one layer, and a gradient that is zero except at these ascending places.
-  void add_sparse(std::span<const std::uint32_t> places, std::span<const float> values);
-  /// The same for a gradient that is zero except in these ascending, disjoint ranges. `values` has
-  /// those of one range after another.
+  /// The same for a sum of one layer, and a gradient that is zero except in these ascending,
+  /// disjoint ranges. `values` has those of one range after another.
   void add_ranges(std::span<const ValueRange> ranges, std::span<const float> values);
+  /// The same for a sum of one layer, and up to most_product_units gradients of one shape. What a
+  /// unit adds does not depend on the others.
+  void add_products(std::span<const FactoredGradient> units);
+  static constexpr std::size_t most_product_units = 256;
   /// The same for several units at once, whose norms are known; never holds more than a layer of
   /// one unit's gradient a thread.
   void add_units(const UnitGradients& gradients, std::size_t threads);
@@ -109,6 +112,8 @@ class LotAccumulator {
  private:
   friend class PrivateRound;             // takes the sum and adds noise to it
   friend struct LotAccumulatorTestPeer;  // defined by the tests only, to measure the sensitivity
+
+  class WholeFactors;
 
   std::vector<double> factors_of(const UnitGradients& gradients);
   std::vector<double> add_integers(const UnitGradients& gradients, std::span<const double> factors,

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from pathlib import Path
-from typing import cast
+from typing import TYPE_CHECKING, cast
 
 from hippocrypt._notes import HospitalNotes, NoteFiles, Notes, ReadOptions, is_frame
 from hippocrypt._program import HippocryptError, call, with_keywords
@@ -10,6 +10,9 @@ from hippocrypt._rows import names_of
 from hippocrypt._run import Run
 from hippocrypt._settings import Settings, flags_of, plain_scalar
 from hippocrypt._tasks import words_of
+
+if TYPE_CHECKING:
+    import pandas
 
 REQUIRED = {
     "notes": "a DataFrame or a path",
@@ -51,6 +54,8 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
     for key in SPLIT_FILES:
         if answers.get(key) is not None:
             answers[key] = files.path_of(cast("Notes", answers[key]))
+    if is_frame(answers.get("names")):
+        answers["names"] = files.table_of(cast("pandas.DataFrame", answers["names"]))
     words = [f"--kinds={kind}" for kind in names_of(answers.pop("kinds", None))] + words_of(answers)
     words += words_of({"label_name" if key == "label_names" else key: one for key, one in (read_options or {}).items()})
     if divides and not isinstance(notes, (list, tuple, Mapping)):  # A column "hospital" stays in the table.

@@ -79,6 +79,13 @@ class NoteFiles:
         self._written.append(self._folder / f"study-{os.urandom(6).hex()}.toml")
         return self._written[-1]
 
+    def table_of(self, frame: pandas.DataFrame) -> Path:
+        """Saves a public table, which is removed or kept with the notes."""
+        self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        self._written.append(self._folder / f"table-{os.urandom(6).hex()}.csv")
+        frame.convert_dtypes().to_csv(self._written[-1], index=False)  # Codes with gaps would end in ".0".
+        return self._written[-1]
+
     def is_copy(self, path: Path) -> bool:
         return path.parent == self._folder
 

@@ -1,9 +1,12 @@
 #pragma once
 // Tells the readers of notes what a task says about labels and cases.
 
+#include <ranges>
+
 #include "base/placeholders.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/label_fields.hpp"
+#include "task/config/label_spellings.hpp"
 #include "task/notes/read_options.hpp"
 
 namespace hippocrypt::task {
@@ -21,6 +24,10 @@ inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
   if (task.labels.empty() && options.label_file.empty()) return;
   options.asked = {task.labels, task.fields, task.case_field, has_multi_label(task),
                    task.case_field.empty()};
+  for (const auto& [label, other] : std::views::zip(task.labels, other_spellings(task))) {
+    const std::string prefix = task.fields.empty() ? "" : label.substr(0, label.find('=') + 1);
+    if (!other.name.empty()) options.asked.labels.push_back(prefix + other.name);
+  }
   if (!task.reads_context())
     options.asked.unknown_blanks = task.multi_label ? task.fields : task.multi_label_fields;
 }

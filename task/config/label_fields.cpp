@@ -50,7 +50,8 @@ TaskConfig task_of_field(const TaskConfig& task, const LabelField& field) {
           .multi_label = field.multi_label,
           .prompt_template = task.prompt_template,
           .fields = {field.name},
-          .case_field = task.case_field};
+          .case_field = task.case_field,
+          .names = task.names};
 }
 
 bool has_many_codes(const TaskConfig& task, const LabelField& field) {

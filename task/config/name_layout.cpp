@@ -3,18 +3,59 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <utility>
 
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-constexpr std::array<float, most_name_features> start_weights{1.5F, 1, 2, 1, 1.5F, 2, 0.5F,
-                                                              1,    3, 1, 1, -3,   -3};
-/// A run fills at most half of the slots, so that a hospital's own model can add its own words.
+constexpr std::array<float, most_name_features> start_weights{
+    1.5F, 1,    2,    1,    1.5F, 2,       // words
+    0.5F, 1,    3,    1,    1,    -3, -3,  // context
+    1,    0.5F, 0.5F, 0.5F, 0,    0,  0};  // phrases
+/// A run with noise fills at most half of the slots, so that a hospital's own model can add its own
+/// words.
 constexpr std::size_t selections = 2;
 
+constexpr std::size_t most_tabled_labels = 128, counted_slices = 4;
+/// With more, the weights of words would exceed what an adapter may hold.
+constexpr std::size_t most_labels_with_words = 8000;
+/// A higher rate mostly makes up for hospitals that have fewer patients than they declare.
+constexpr double most_slowed_rate = 120;
+/// A weight of so many times the noise is halved.
+constexpr double halved_deviations = 3;
+
 }  // namespace
+
+bool counts_words(const TaskConfig& task) {
+  return task.reads_phrases() && task.labels.size() > most_tabled_labels;
+}
+
+bool may_select_words(const TaskConfig& task) {
+  return task.labels.size() <=
+         (task.reads_phrases() ? most_labels_with_words : most_labels_with_inputs);
+}
+
+std::uint32_t word_selection_rounds(const TaskConfig& task) {
+  return counts_words(task) ? word_slices / counted_slices : word_slices;
+}
+
+NameScales name_scales(const TaskConfig& task, double rate) {
+  const NameScales few;
+  if (!counts_words(task)) return few;
+  // Many labels need a high rate for their words. The weights that every patient informs would
+  // overshoot at that rate, and use up the clipping norm.
+  const auto slowed = [rate](float scale, double largest_rate) {
+    return std::min(scale,
+                    static_cast<float>(std::sqrt(largest_rate / std::min(rate, most_slowed_rate))));
+  };
+  return {.shared = slowed(few.shared, 0.8),
+          .of_field = slowed(few.of_field, 4),
+          .own = slowed(few.own, 30),
+          .bias = slowed(few.bias, 5),
+          .word_input = 2};
+}
 
 NameLayout::NameLayout(const TaskConfig& task) {
   if (!task.matches_names()) return;
@@ -22,9 +63,9 @@ NameLayout::NameLayout(const TaskConfig& task) {
   labels = task.labels.size();
   features = name_features(task);
   label_weights = features + 1;
-  if (labels > most_labels_with_inputs) return;
-  label_inputs = labels;
-  slots = task.selected_words ? selections * word_slices * slice_slots : 0;
+  label_inputs = labels > most_labels_with_inputs ? 0 : labels;
+  table_columns = counts_words(task) ? counted_slices : labels;
+  if (task.selected_words && may_select_words(task)) slots = selections * word_slices * slice_slots;
 }
 
 std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values,
@@ -35,22 +76,23 @@ std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values
                                     slot / slice_slots % word_slices);
 }
 
-void NameLayout::move(std::span<const float> step, std::span<float> values) const {
+void NameLayout::move(std::span<const float> step, const NameScales& scales,
+                      std::span<float> values) const {
   const auto own = step.subspan(shared_gradients());
   for (std::size_t f = 0; f < fields.size(); ++f) {
     for (std::size_t label = fields[f].first; label < fields[f].first + fields[f].size; ++label) {
       const std::size_t at = label * label_weights;
       for (std::size_t k = 0; k < features; ++k) {
-        values[at + k] += name_scales::shared * step[k] +
-                          name_scales::of_field * step[(1 + f) * label_weights + k] +
-                          name_scales::own * own[at + k];
+        values[at + k] += scales.shared * step[k] +
+                          scales.of_field * step[(1 + f) * label_weights + k] +
+                          scales.own * own[at + k];
       }
-      values[at + features] += name_scales::bias * own[at + features];
+      values[at + features] += scales.bias * own[at + features];
     }
   }
   const std::size_t first_word = first_input_weight() + label_inputs * labels;
   for (std::size_t at = first_input_weight(); at < weights(); ++at)
-    values[at] += (at < first_word ? name_scales::label_input : name_scales::word_input) * own[at];
+    values[at] += (at < first_word ? scales.label_input : scales.word_input) * own[at];
 }
 
 void initialize_name_values(const TaskConfig& task, std::span<float> values) {
@@ -67,10 +109,35 @@ void initialize_name_values(const TaskConfig& task, std::span<float> values) {
   }
 }
 
-void take_over_name_values(const TaskConfig& of_start, std::span<const float> start,
+void remove_word_noise(const TaskConfig& task, std::span<float> values) {
+  if (!task.reads_phrases()) return;
+  const NameLayout layout{task};
+  double squares = 0, count = 0;
+  for (std::size_t slot = 0; slot < layout.slots; ++slot) {
+    if (layout.bucket_in(values, slot)) continue;
+    for (float& weight : layout.slot_weights(values, slot)) {
+      squares += double{weight} * double{weight};
+      weight = 0;
+    }
+    count += static_cast<double>(layout.labels);
+  }
+  if (squares == 0) return;
+  const double halved_square = halved_deviations * halved_deviations * squares / count;
+  for (std::size_t slot = 0; slot < layout.slots; ++slot) {
+    if (!layout.bucket_in(values, slot)) continue;
+    for (float& weight : layout.slot_weights(values, slot)) {
+      const double square = double{weight} * double{weight};
+      weight *= static_cast<float>(square / (square + halved_square));
+    }
+  }
+}
+
+void take_over_name_values(const TaskConfig& of_start, std::span<const float> stored,
                            const TaskConfig& task, std::span<float> values) {
   const NameLayout from{of_start}, to{task};
   HIPPOCRYPT_CHECK(from.features == to.features);
+  std::vector<float> start{stored.begin(), stored.end()};
+  remove_word_noise(of_start, start);
   std::map<std::string_view, std::size_t> places;
   for (const std::string& label : of_start.labels) places.emplace(label, places.size());
   std::vector<std::pair<std::size_t, std::size_t>> labels;
@@ -85,7 +152,7 @@ void take_over_name_values(const TaskConfig& of_start, std::span<const float> st
     values[to.weights() + slot] = start[from.weights() + slot];
   }
   for (const auto& [old_label, label] : labels) {
-    std::ranges::copy(start.subspan(old_label * to.label_weights, to.label_weights),
+    std::ranges::copy(std::span{start}.subspan(old_label * to.label_weights, to.label_weights),
                       &values[label * to.label_weights]);
     for (const auto& [old_input, input] : inputs) {
       values[to.first_input_weight() + input * to.labels + label] =

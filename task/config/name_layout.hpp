@@ -30,12 +30,22 @@ enum NameFeature : std::uint8_t {
   after_p,
   beside_code,
   after_letters,
-  in_passing
+  in_passing,
+  // The third version adds these.
+  best_phrase,
+  whole_phrase,
+  first_phrase,
+  long_phrase,
+  phrase_of_short_name,
+  late_phrase,
+  phrase_in_ending
 };
-inline constexpr std::size_t word_features = in_order, most_name_features = in_passing + 1;
+inline constexpr std::size_t word_features = in_order, context_features = best_phrase;
+inline constexpr std::size_t most_name_features = phrase_in_ending + 1;
 
 inline std::size_t name_features(const TaskConfig& task) {
-  return task.reads_context() ? most_name_features : word_features;
+  if (task.reads_phrases()) return most_name_features;
+  return task.reads_context() ? context_features : word_features;
 }
 
 /// Words are hashed into buckets. Bucket b is in the slice b % word_slices.
@@ -44,11 +54,22 @@ inline constexpr std::size_t slice_buckets = word_buckets / word_slices, slice_s
 /// With more labels, the noise on a weight for each pair would outweigh what it learns.
 inline constexpr std::size_t most_labels_with_inputs = 256;
 
+/// Returns whether words are selected by their number of patients alone. Otherwise they are
+/// selected by a table of words and labels, which noise drowns if the labels are many.
+bool counts_words(const TaskConfig& task);
+/// Returns false if the labels are too many for any selected words.
+bool may_select_words(const TaskConfig& task);
+/// Returns the rounds that select words.
+std::uint32_t word_selection_rounds(const TaskConfig& task);
+
 /// These factors of features in a gradient decide how fast each kind of weight learns.
-namespace name_scales {
-inline constexpr float shared = 0.3F, of_field = 0.8F, own = 0.8F, bias = 0.67F;
-inline constexpr float label_input = 0.6F, word_input = 1.9F;
-}  // namespace name_scales
+struct NameScales {
+  float shared = 0.3F, of_field = 0.8F, own = 0.8F, bias = 0.67F;
+  float label_input = 0.6F, word_input = 1.9F;
+};
+
+/// Returns the scales of a run with this learning rate.
+NameScales name_scales(const TaskConfig& task, double rate);
 
 /// All sizes are 0 for a task without name features.
 struct NameLayout {
@@ -56,6 +77,9 @@ struct NameLayout {
 
   std::vector<LabelField> fields;
   std::size_t labels = 0, label_inputs = 0, slots = 0;
+  /// A round fills a table with a row for each bucket of a slice. Its columns are the labels, or
+  /// else several slices whose words it counts.
+  std::size_t table_columns = 0;
   std::size_t features = 0, label_weights = 0;  ///< of each label; the last weight is its bias
 
   std::size_t first_input_weight() const { return labels * label_weights; }
@@ -66,19 +90,29 @@ struct NameLayout {
   }
   std::size_t gradients() const { return shared_gradients() + weights(); }
   /// Without a table, it still makes the values as many as the gradients, for a share of the noise.
-  std::size_t scratch() const { return slots > 0 ? slice_buckets * labels : shared_gradients(); }
+  std::size_t scratch() const {
+    return slots > 0 ? slice_buckets * table_columns : shared_gradients();
+  }
 
   /// Takes any values, also those of a dishonest party.
   std::optional<std::uint16_t> bucket_in(std::span<const float> values, std::size_t slot) const;
+  std::span<float> slot_weights(std::span<float> values, std::size_t slot) const {
+    return values.subspan(first_input_weight() + (label_inputs + slot) * labels, labels);
+  }
   /// Adds a step, which has the form of a gradient, to the values.
-  void move(std::span<const float> step, std::span<float> values) const;
+  void move(std::span<const float> step, const NameScales& scales, std::span<float> values) const;
 };
 
 /// Writes the weights of an untrained head, which answers by the names alone.
 void initialize_name_values(const TaskConfig& task, std::span<float> values);
 
+/// Shrinks the weights of words that hardly exceed their noise, and clears those of empty slots,
+/// which are noise alone and tell its size. A head answers with these values. The first two
+/// versions of the rules, and a second call, change nothing.
+void remove_word_noise(const TaskConfig& task, std::span<float> values);
+
 /// Copies what a start has learned about the labels that both tasks have.
-void take_over_name_values(const TaskConfig& of_start, std::span<const float> start,
+void take_over_name_values(const TaskConfig& of_start, std::span<const float> stored,
                            const TaskConfig& task, std::span<float> values);
 
 }  // namespace hippocrypt::task

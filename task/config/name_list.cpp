@@ -33,6 +33,11 @@ class NameEntryParser {
       const bool is_pattern = text.size() > 2 && text.starts_with('/') && text.ends_with('/');
       if (label->second >= labels_)
         return LabelName{label->second - labels_, text, is_pattern, true};
+      for (const auto& [mark, use] :
+           {std::pair{code_mark, NameUse::listed_code}, {name_mark, NameUse::listed_name}}) {
+        if (text.starts_with(mark))
+          return LabelName{.label = label->second, .text = text.substr(mark.size()), .use = use};
+      }
       return LabelName{label->second, is_pattern ? text.substr(1, text.size() - 2) : text,
                        is_pattern};
     }
@@ -88,7 +93,7 @@ std::vector<LabelName> names_of_labels(const TaskConfig& task) {
   for (std::size_t label = 0; label < task.label_names.size(); ++label)
     names.push_back({label, task.label_names[label]});
   for (const auto& name : parsed_names(task)) {
-    if (name && !name->is_of_field) names.push_back(*name);
+    if (name && !name->is_of_field && name->use != NameUse::listed_code) names.push_back(*name);
   }
   for (const LabelField& field : label_fields(task)) {
     const auto own = field.of(task.labels);

@@ -1,7 +1,8 @@
 #pragma once
 // The public names of a task's labels. An entry of task.names is "LABEL: NAME", or
 // "LABEL: /PATTERN/" with a regular expression of RE2, in which case does not count. "FIELD: NAME"
-// names a field, which is "label" in a task without named fields.
+// names a field, which is "label" in a task without named fields. task/config/label_spellings.hpp
+// has two more forms.
 
 #include <memory>
 #include <optional>
@@ -16,11 +17,18 @@ namespace hippocrypt::task {
 
 inline constexpr std::size_t most_names = 200'000, most_patterns = 256, most_name_bytes = 2000;
 
+/// These begin a label's other spelling in a list of codes.
+inline constexpr std::string_view code_mark = "code=", name_mark = "name=";
+
+/// A listed code only spells its label, and is not sought in notes.
+enum class NameUse : std::uint8_t { sought, listed_name, listed_code };
+
 struct LabelName {
   std::size_t label = 0;  ///< its place in task.labels
   std::string_view text = {};
   bool is_pattern = false;
   bool is_of_field = false;  ///< `label` is then the place of a field
+  NameUse use = NameUse::sought;
 };
 
 /// Returns what each entry of task.names says, or nothing for a faulty one.

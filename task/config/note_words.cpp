@@ -152,13 +152,27 @@ std::string without_unticked(std::string_view line, const RE2& box) {
   return is_ticked ? kept.append(last) : kept;
 }
 
+/// The stem of a word lacks its final s.
+const char32_t* end_of_stem(const char32_t* begin, const char32_t* end) {
+  return end - begin > 3 && end[-1] == U's' ? end - 1 : end;
+}
+
 WordHash hash_of_word(const char32_t* begin, const char32_t* end, bool is_number) {
-  if (!is_number && end - begin > 3 && end[-1] == U's') --end;
   WordHash hash = empty_word_hash;
-  for (end = std::min(end, begin + std::min<std::ptrdiff_t>(end - begin, stem_letters));
+  for (end = begin + std::min<std::ptrdiff_t>(end_of_stem(begin, end) - begin, stem_letters);
        begin != end; ++begin)
     hash = hash_with(hash, *begin == U'X' ? U'x' : *begin);
   return finished_word(hash, is_number);
+}
+
+void add_word(const char32_t* begin, const char32_t* end, bool is_number, Spelling spelling,
+              NoteWords& read) {
+  read.words.push_back(hash_of_word(begin, end, is_number));
+  if (spelling == Spelling::drop) return;
+  for (const char32_t c : std::u32string_view{begin, end_of_stem(begin, end)}) {
+    if (is_folded_letter(*begin)) read.letters += c == U'X' ? U'x' : c;
+  }
+  read.ends.push_back(read.letters.size());
 }
 
 constexpr bool is_in_word(char32_t c) { return is_folded_letter(c) || is_folded_digit(c); }
@@ -181,8 +195,8 @@ bool is_sign_at(char32_t before, const char32_t* at) {
 }
 
 /// The string's terminating zero ends every run.
-void add_folded_words(const std::u32string& folded, bool in_context, NoteWords& read) {
-  std::vector<WordHash>& words = read.words;
+void add_folded_words(const std::u32string& folded, bool in_context, Spelling spelling,
+                      NoteWords& read) {
   for (const char32_t *at = folded.data(), *const end = at + folded.size(); at < end;) {
     const char32_t* const begin = at;
     const char32_t before = at == folded.data() ? U' ' : at[-1];
@@ -190,18 +204,18 @@ void add_folded_words(const std::u32string& folded, bool in_context, NoteWords& 
     const char32_t* const digits = at;
     while (is_folded_digit(*at)) ++at;
     if (at == begin) {
-      if (in_context && is_sign_at(before, at)) words.push_back(hash_of_word(at, at + 1, false));
+      if (in_context && is_sign_at(before, at)) add_word(at, at + 1, false, spelling, read);
       ++at;
     } else if (digits == begin) {
       if (at[0] == U'.' && is_folded_digit(at[1]))
         at = std::find_if_not(at + 1, end, is_folded_digit);
-      words.push_back(hash_of_word(begin, at, true));
+      add_word(begin, at, true, spelling, read);
     } else {
-      if (at == digits || digits - begin > 1) words.push_back(hash_of_word(begin, digits, false));
+      if (at == digits || digits - begin > 1) add_word(begin, digits, false, spelling, read);
       if (at == digits) continue;
-      words.push_back(hash_of_word(digits - 1, at, false));
+      add_word(digits - 1, at, false, spelling, read);
       if (!in_context) continue;
-      read.forms.resize(words.size());
+      read.forms.resize(read.words.size());
       read.forms.back() = form_of_code(before, {begin, digits - 1}, at);
     }
   }
@@ -224,7 +238,11 @@ std::size_t first_piece_bytes(std::string_view text) {
 
 }  // namespace
 
-NoteWords read_note_words(std::string_view text, bool in_context) {
+WordHash hash_of_letters(std::u32string_view letters) {
+  return finished_word(std::ranges::fold_left(letters, empty_word_hash, hash_with), false);
+}
+
+NoteWords read_note_words(std::string_view text, bool in_context, Spelling spelling) {
   const RE2* const box = in_context ? box_pattern(text) : nullptr;
   NoteWords read;
   read.words.reserve(text.size() / 5);
@@ -234,7 +252,7 @@ NoteWords read_note_words(std::string_view text, bool in_context) {
     const std::string_view piece = text.substr(0, first_piece_bytes(text));
     fold_text(box != nullptr ? without_unticked(piece, *box) : piece, folded);
     fold_case(folded, in_context);
-    add_folded_words(folded, in_context, read);
+    add_folded_words(folded, in_context, spelling, read);
     text = after_spaces(text.substr(piece.size()));
     const std::size_t words =
         read.words.size() - (read.sentences.empty() ? 0 : read.sentences.back().end);

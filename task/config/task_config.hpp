@@ -42,7 +42,7 @@ inline constexpr std::uint32_t newest_structure = 3;
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
 
-inline constexpr std::uint32_t newest_matching = 2;
+inline constexpr std::uint32_t newest_matching = 3;
 inline constexpr std::uint32_t newest_reading = 2;
 
 /// Holds a list that may have megabytes, and which copies of a task share until one changes it.
@@ -117,6 +117,8 @@ struct TaskConfig {
   bool matches_names() const { return matching > 0; }
   /// Returns whether it also reads each value in its context.
   bool reads_context() const { return matching > 1; }
+  /// Returns whether it also finds the phrases of names.
+  bool reads_phrases() const { return matching > 2; }
   /// Returns whether the task is to write an answer in free text.
   bool writes_answers() const { return type == "generation"; }
   bool has_examples() const { return !example_inputs.empty(); }

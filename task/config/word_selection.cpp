@@ -17,6 +17,8 @@ constexpr double variance_per_count = 0.3, least_variance = 0.05;
 constexpr double least_deviations = 1.5;
 /// A word of a name is likelier to matter than others.
 constexpr double name_word_bonus = 2;
+/// A counted word needs more than one patient, and more than noise gives to nearly any bucket.
+constexpr double least_count = 1, least_count_deviations = 3.7;
 
 /// Estimates the labels' frequencies, as a vector of length 1, from the words that stand out.
 std::vector<double> label_profile(const MatrixT<double>& sums, double deviation) {
@@ -53,13 +55,13 @@ double word_score(std::span<const double> cells, std::span<const double> profile
 
 /// Gives the best words that have no slot yet the slice's first empty ones.
 void fill_slots(const NameLayout& layout, std::size_t slice, std::vector<double> scores,
-                std::span<float> values) {
+                std::size_t most_words, std::span<float> values) {
   std::vector<std::size_t> empty;
   for (std::size_t slot = 0; slot < layout.slots; ++slot) {
     if (slot / slice_slots % word_slices != slice) continue;
     if (const auto bucket = layout.bucket_in(values, slot)) {
       scores[*bucket / word_slices] = 0;
-    } else if (empty.size() < slice_slots) {
+    } else if (empty.size() < most_words) {
       empty.push_back(slot);
     }
   }
@@ -69,20 +71,21 @@ void fill_slots(const NameLayout& layout, std::size_t slice, std::vector<double>
     *best = 0;
     values[layout.weights() + slot] = static_cast<float>(1 + (best - scores.begin()));
     // While the slot was empty, its weights got only noise.
-    std::fill_n(&values[layout.first_input_weight() + (layout.label_inputs + slot) * layout.labels],
-                layout.labels, 0.0F);
+    std::ranges::fill(layout.slot_weights(values, slot), 0.0F);
   }
 }
 
-}  // namespace
+/// Scores the words of the slice in a column by how far their count exceeds the noise.
+std::vector<double> scores_by_count(const MatrixT<double>& sums, std::size_t column,
+                                    double deviation) {
+  std::vector<double> scores(slice_buckets);
+  for (std::size_t row = 0; row < slice_buckets; ++row)
+    scores[row] = sums(row, column) - std::max(least_count, least_count_deviations * deviation);
+  return scores;
+}
 
-void select_words(const TaskConfig& task, std::size_t slice, TableNoise noise,
-                  std::span<float> values) {
-  const NameLayout layout{task};
-  const std::span<float> table = values.subspan(layout.stored(), layout.scratch());
-  MatrixT<double> sums{slice_buckets, layout.labels};
-  std::ranges::transform(table, sums.data(), [&](double mean) { return mean * noise.patients; });
-  std::ranges::fill(table, 0.0F);
+std::vector<double> scores_by_labels(const TaskConfig& task, std::size_t slice,
+                                     const MatrixT<double>& sums, double deviation) {
   std::vector<double> scores(slice_buckets);
   for (const LabelName& name : names_of_labels(task)) {
     for (const WordHash word :
@@ -91,14 +94,36 @@ void select_words(const TaskConfig& task, std::size_t slice, TableNoise noise,
         scores[bucket_of(word) / word_slices] = name_word_bonus;
     }
   }
-  const std::vector<double> profile = label_profile(sums, noise.deviation);
+  const std::vector<double> profile = label_profile(sums, deviation);
   for (std::size_t row = 0; row < slice_buckets; ++row) {
-    scores[row] += word_score(sums.row(row), profile, noise.deviation);
+    scores[row] += word_score(sums.row(row), profile, deviation);
     // The profile of a slice with very few words is their own, from which they cannot differ.
-    if (task.reads_context() && std::ranges::max(sums.row(row)) > 2 + 5 * noise.deviation)
+    if (task.reads_context() && std::ranges::max(sums.row(row)) > 2 + 5 * deviation)
       scores[row] = std::max(scores[row], 1.0);
   }
-  fill_slots(layout, slice, std::move(scores), values);
+  return scores;
+}
+
+}  // namespace
+
+void select_words(const TaskConfig& task, std::size_t round, TableNoise noise,
+                  std::span<float> values) {
+  const NameLayout layout{task};
+  const std::span<float> table = values.subspan(layout.stored(), layout.scratch());
+  MatrixT<double> sums{slice_buckets, layout.table_columns};
+  std::ranges::transform(table, sums.data(), [&](double mean) { return mean * noise.patients; });
+  std::ranges::fill(table, 0.0F);
+  if (!counts_words(task)) {
+    fill_slots(layout, round, scores_by_labels(task, round, sums, noise.deviation), slice_slots,
+               values);
+    return;
+  }
+  // Without noise, rare words are learned too. The last slot stays empty, to measure later noise.
+  const std::size_t most_words = noise.deviation > 0 ? slice_slots : layout.slots / word_slices - 1;
+  for (std::size_t column = 0; column < sums.cols(); ++column) {
+    fill_slots(layout, round * sums.cols() + column, scores_by_count(sums, column, noise.deviation),
+               most_words, values);
+  }
 }
 
 }  // namespace hippocrypt::task

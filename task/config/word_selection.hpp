@@ -1,6 +1,6 @@
 #pragma once
-// Selects the words of a slice from the noisy table of words and labels. It reads nothing else that
-// depends on patients, so it costs no privacy beyond the step that released the table.
+// Selects words from a noisy table of their counts, or of words and labels. It reads nothing else
+// that depends on patients, so it costs no privacy beyond the step that released the table.
 
 #include "task/config/name_layout.hpp"
 
@@ -11,8 +11,8 @@ struct TableNoise {
   double patients = 1, deviation = 0;
 };
 
-/// Fills the slots of the slice in `values`, and clears their table.
-void select_words(const TaskConfig& task, std::size_t slice, TableNoise noise,
+/// Fills the slots of the slices whose table a round has added to `values`, and clears that.
+void select_words(const TaskConfig& task, std::size_t round, TableNoise noise,
                   std::span<float> values);
 
 }  // namespace hippocrypt::task

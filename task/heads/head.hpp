@@ -6,7 +6,7 @@
 #include <memory>
 #include <span>
 
-#include "base/matrix.hpp"
+#include "base/factored_gradient.hpp"
 #include "task/config/head_outputs.hpp"
 #include "task/sequences/token_sequence.hpp"
 
@@ -19,11 +19,6 @@ struct HeadRows {
   Matrix features = {};  ///< (rows, hidden); whitened ones end with a constant for the bias
   std::vector<std::uint8_t> targets = {};        ///< (rows, HeadLayout::targets)
   std::vector<const NameMatches*> matches = {};  ///< With name features, each row has one.
-};
-
-struct HeadGradient {
-  std::vector<float> values = {};
-  std::vector<std::uint32_t> places = {};  ///< ascending; empty if `values` has all in their order
 };
 
 /// Any number of threads may use it. No function may mix two documents or fail because of a value.
@@ -54,14 +49,14 @@ class Head {
   /// Returns the summed loss in nats, and replaces `logits` by its gradient, the errors.
   virtual double loss(std::span<const std::uint8_t> targets, MatrixView logits) const = 0;
 
-  /// Writes the gradient of the weights, for raw or whitened rows.
-  virtual void weight_gradient(const HeadRows& rows, ConstMatrixView errors,
-                               MatrixView gradient) const;
-  /// Appends the gradient of any further weights to that one.
-  virtual void extend_gradient(const HeadRows&, ConstMatrixView /*errors*/, HeadGradient&) const {}
-  /// Returns the rows' part of the table (buckets of the slice, labels) from which words are
-  /// selected: for each row, its words times its labels, with the given length.
-  virtual HeadGradient word_table(const HeadRows&, std::size_t /*slice*/, float /*length*/) const {
+  /// Writes the gradient of the weights, for raw rows.
+  void weight_gradient(const HeadRows& rows, ConstMatrixView errors, MatrixView gradient) const;
+  /// Adds the gradient of any further weights to that of the linear ones, for whitened rows.
+  virtual void extend_gradient(const HeadRows&, FactoredGradient&) const {}
+  /// Returns the rows' part of the table from which a round selects words, with the given length.
+  /// The result may refer to `labels`.
+  virtual FactoredGradient word_table(const HeadRows&, std::size_t /*round*/, float /*length*/,
+                                      Matrix& /*labels*/) const {
     return {};
   }
   /// Returns the gradient of raw rows' features.
@@ -81,14 +76,16 @@ class Head {
 };
 
 /// The task must take a head. Only logits and gradients need the `further` weights that an adapter
-/// has beside the linear ones, which must outlive the head.
-std::unique_ptr<const Head> make_head(const TaskConfig& task, std::span<const float> further = {});
+/// has beside the linear ones, and only their gradient needs the run's learning `rate`.
+std::unique_ptr<const Head> make_head(const TaskConfig& task, std::span<const float> further = {},
+                                      double rate = 1);
 
 /// A row is a word, and its feature is the mean over its tokens.
 std::unique_ptr<const Head> make_word_head(const TaskConfig& task);
 
 /// A row is a case.
-std::unique_ptr<const Head> make_case_head(const TaskConfig& task, std::span<const float> further);
+std::unique_ptr<const Head> make_case_head(const TaskConfig& task, std::span<const float> further,
+                                           double rate);
 
 double mean_of_states(std::span<const float> values);
 

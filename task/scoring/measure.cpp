@@ -59,11 +59,19 @@ TaskMeasure measure_of(
     auto& counts = patients.try_emplace(document.note->patient_id, layout.size()).first->second;
     add_counts(i, counts);
   }
+  // With many labels, nearly all of a patient's counts are zero.
+  std::vector<std::vector<std::pair<std::size_t, double>>> nonzero;
+  for (const auto& [patient, counts] : patients) {
+    nonzero.emplace_back();
+    for (std::size_t i = 0; i < counts.size(); ++i) {
+      if (counts[i] != 0) nonzero.back().emplace_back(i, counts[i]);
+    }
+  }
   const auto weighted = [&](const std::vector<double>& weights) {
     std::vector<double> all(layout.size());
     auto weight = weights.begin();
-    for (const auto& [patient, counts] : patients) {
-      for (std::size_t i = 0; i < all.size(); ++i) all[i] += *weight * counts[i];
+    for (const auto& counts : nonzero) {
+      for (const auto& [place, count] : counts) all[place] += *weight * count;
       ++weight;
     }
     return all;

@@ -215,14 +215,14 @@ TEST_F(TermForms, ATableOfNamesGivesFieldsAndValuesButNoPatientsText) {
   const auto file = save(
       "names.csv",
       "field,value,name\nt,T1,\nsite,C50,breast\nT,T2,\nsite,c50,mamma\ner,,estrogen\n,T1,small\n");
-  ASSERT_TRUE(add_labels_of_file(file, "", task, true));
+  const auto lists = read_code_lists(file, "", true);
+  ASSERT_TRUE(lists);
+  add_labels_of_lists(*lists, task);
   EXPECT_THAT(task.labels, testing::ElementsAre("t=T1", "t=T2", "site=C50"));
   task = {.fields = {"site"}};
-  ASSERT_TRUE(add_labels_of_file(file, "", task, true));
+  add_labels_of_lists(*lists, task);
   EXPECT_THAT(task.labels, testing::ElementsAre("site=C50"));
-  task = {};
-  EXPECT_FALSE(add_labels_of_file(save("own.csv", "mrn,value,name\n1,rare,x\n"), "", task, true));
-  EXPECT_TRUE(task.labels.empty());
+  EXPECT_FALSE(read_code_lists(save("own.csv", "mrn,value,name\n1,rare,x\n"), "", true));
 }
 
 TEST(ValueProposals, NameOnlyAValueThatTheSpellingClearlyLooksLike) {

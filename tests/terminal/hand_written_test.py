@@ -38,7 +38,7 @@ class HandWritten(ProgramTest):
     def test_it_gets_the_newest_rules(self) -> None:
         facts = self.train(ENCODER, FACTS, "")
         self.assertEqual((facts["task.tagging"], facts["task.structure"]), ("mentions", "3"))
-        self.assertEqual(self.train(ENCODER, LABELS, 'effort = "quick"')["task.matching"], "2")
+        self.assertEqual(self.train(ENCODER, LABELS, 'effort = "quick"')["task.matching"], "3")
         self.assertEqual(self.train(MODEL, ANSWERS, "")["task.reading"], "2")
 
     def test_an_earlier_recipe_is_read_as_the_only_one(self) -> None:

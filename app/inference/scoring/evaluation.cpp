@@ -103,7 +103,7 @@ void arrange_scored_models(const EvaluationPlan& plan, std::span<const task::Sco
   json["start"] = std::move(start);
 }
 
-/// `start` is a place in input.models. An untrained head has none, since beating it proves nothing.
+/// `start` is a place in input.models. An untrained head without name features has none.
 Verdict add_verdict(const task::Task& task, const EvaluationPlan& plan,
                     const task::ReportInput& input, std::optional<std::size_t> start,
                     task::Report& out) {
@@ -224,8 +224,8 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     const bool is_new = plan.start.adapter.empty();
     const std::size_t start = is_new ? 0 : input.models.size() - 1;
     add_answers_before(compared_answers(input.models[start]), examples);
-    verdict = add_verdict(task, plan, input,
-                          is_new && has_untrained_head ? std::nullopt : std::optional{start}, out);
+    const bool has_start = !is_new || !has_untrained_head || plan.task.matches_names();
+    verdict = add_verdict(task, plan, input, has_start ? std::optional{start} : std::nullopt, out);
   }
   count_seen_inputs(plan, input.detailed, progress, out.json);
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";

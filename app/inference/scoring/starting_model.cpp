@@ -36,6 +36,7 @@ std::optional<task::LossChange> stored_higher_loss(const std::filesystem::path& 
 
 const char* StartingModel::name(const task::TaskConfig& task) const {
   if (!adapter.empty()) return "starting adapter";
+  if (task.matches_names()) return "names alone";
   return task.terms->empty() ? "base model" : "list alone";
 }
 

@@ -67,7 +67,7 @@ class ContextMatcher::Pass {
  public:
   Pass(const ContextMatcher& matcher, const NoteWords& text) : matcher_{matcher}, text_{text} {}
 
-  std::vector<StatedValue> run() {
+  std::vector<SentenceFeatures> run() {
     for (std::size_t s = 0, at = 0; s < text_.sentences.size(); ++s) {
       for (; at < text_.sentences[s].end; ++at) {
         if (matcher_.first_buckets_[bucket_of(text_.words[at])]) find_names(s, at);
@@ -79,7 +79,7 @@ class ContextMatcher::Pass {
     for (std::size_t i = 0; i < found_.size(); ++i) {
       if (!found_[i].is_value()) vote(i);
     }
-    std::vector<StatedValue> values;
+    std::vector<SentenceFeatures> values;
     for (Found& one : found_) {
       if (!one.is_value()) continue;
       const FieldState& field = fields_[one.name.field];
@@ -94,7 +94,7 @@ class ContextMatcher::Pass {
   struct Found {
     Name name;
     std::size_t begin = 0, end = 0;
-    StatedValue value;
+    SentenceFeatures value;
     bool is_value() const { return name.label != field_itself; }
   };
   struct FieldState {
@@ -201,7 +201,7 @@ class ContextMatcher::Pass {
   std::vector<FieldState> fields_ = std::vector<FieldState>(matcher_.fields_);
 };
 
-std::vector<StatedValue> ContextMatcher::match(const NoteWords& text) const {
+std::vector<SentenceFeatures> ContextMatcher::match(const NoteWords& text) const {
   return Pass{*this, text}.run();
 }
 
@@ -209,8 +209,7 @@ bool is_in_doubt(const TaskConfig& task, const LabelField& field, std::size_t ch
                  const NameMatches& matches) {
   if (!task.reads_context() || is_no_value(task.labels[chosen])) return false;
   const auto feature = [&](std::size_t label, NameFeature which) {
-    return NameMatches::unit *
-           static_cast<float>(matches.features[label * most_name_features + which]);
+    return matches.of(label)[which];
   };
   bool has_passing = false;
   for (std::size_t i = 0; i < field.size && !field.multi_label; ++i) {

@@ -9,18 +9,13 @@
 
 namespace hippocrypt::task {
 
-struct StatedValue {
-  std::size_t sentence = 0, label = 0;
-  /// It adds these to its label's features of the context, each of which ends at 1.
-  std::array<double, most_name_features> features = {};
-};
-
 /// Any number of threads may use it.
 class ContextMatcher {
  public:
   explicit ContextMatcher(const TaskConfig& task);
 
-  std::vector<StatedValue> match(const NoteWords& text) const;
+  /// Each result adds to its label's features of the context, each of which ends at 1.
+  std::vector<SentenceFeatures> match(const NoteWords& text) const;
 
  private:
   static constexpr std::size_t field_itself = SIZE_MAX;

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "base/wide_loops.hpp"
 #include "clinical/heads/names/name_matcher.hpp"
 #include "task/config/head_traits.hpp"
 
@@ -14,18 +15,27 @@ namespace {
 constexpr float word_count_offset = 10;
 
 void add_multiple(float factor, const float* values, std::span<float> sum) {
-  for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += factor * values[i];
+  with_wide_vectors(sum.size(), [&] {
+    for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += factor * values[i];
+  });
+}
+
+void sort_inputs(std::vector<SparseInput>& inputs) {
+  std::ranges::stable_sort(inputs, {}, &SparseInput::index);
 }
 
 }  // namespace
 
-NameHead::NameHead(const TaskConfig& task, std::span<const float> values)
+NameHead::NameHead(const TaskConfig& task, std::span<const float> values, double rate)
     : CaseHead{task, positive_name_weight},
       names_{task},
+      scales_{name_scales(task, rate)},
       reads_states_{head_traits(task).encoder_share > 0},
-      weights_{values} {
+      counts_words_{counts_words(task)} {
   if (values.empty()) return;
   HIPPOCRYPT_CHECK(values.size() >= names_.stored());
+  weights_.assign_range(values.first(names_.stored()));
+  remove_word_noise(task, weights_);
   slot_of_bucket_.assign(word_buckets, no_slot);
   for (std::size_t slot = 0; slot < names_.slots; ++slot) {
     if (const auto bucket = names_.bucket_in(values, slot))
@@ -40,15 +50,18 @@ float NameHead::word_value(const NameMatches& matches) const {
 }
 
 void NameHead::add_inputs(const NameMatches& matches, std::size_t row,
-                          std::vector<Input>& inputs) const {
-  for (std::size_t label = 0; label < names_.label_inputs; ++label) {
-    if (const float value = feature_at(matches, label, all_sentences); value > 0)
-      inputs.push_back({label, row, value});
+                          std::vector<SparseInput>& inputs) const {
+  const auto add = [&](std::size_t index, float value) {
+    inputs.push_back({static_cast<std::uint32_t>(index), static_cast<std::uint32_t>(row), value});
+  };
+  for (const NameMatches::OfLabel& own : matches.labels) {
+    if (own.label < names_.label_inputs && own[all_sentences] > 0)
+      add(own.label, own[all_sentences]);
   }
   const float value = word_value(matches);
   for (const std::uint16_t bucket : matches.buckets) {
     if (const std::uint16_t slot = slot_of_bucket_[bucket]; slot != no_slot)
-      inputs.push_back({names_.label_inputs + slot, row, value});
+      add(names_.label_inputs + slot, value);
   }
 }
 
@@ -57,96 +70,129 @@ void NameHead::add_input(std::size_t index, float value, std::span<float> logits
 }
 
 void NameHead::add_logits(const NameMatches& matches, std::span<float> logits) const {
+  HIPPOCRYPT_CHECK(!weights_.empty(), "the head was made without its weights");
+  auto next = matches.labels.begin();
   for (std::size_t label = 0; label < names_.labels; ++label) {
     const float* const own = &weights_[label * names_.label_weights];
     float sum = own[names_.features];
-    for (std::size_t k = 0; k < names_.features; ++k) sum += own[k] * feature_at(matches, label, k);
+    if (next != matches.labels.end() && next->label == label) {
+      for (std::size_t k = 0; k < names_.features; ++k) sum += own[k] * (*next)[k];
+      ++next;
+    }
     logits[label] += sum;
   }
-  std::vector<Input> inputs;
+  std::vector<SparseInput> inputs;
   add_inputs(matches, 0, inputs);
-  for (const Input& input : inputs) add_input(input.index, input.value, logits);
+  for (const SparseInput& input : inputs) add_input(input.index, input.value, logits);
 }
 
 Matrix NameHead::with_names(const HeadRows& rows, Matrix logits) const {
-  HIPPOCRYPT_CHECK(!weights_.empty(), "the head was made without its weights");
   for (std::size_t row = 0; row < rows.matches.size(); ++row) {
     if (rows.matches[row] != nullptr) add_logits(*rows.matches[row], logits.row(row));
   }
   return logits;
 }
 
-/// Appends the sum of each input's value times the factors of its row, at the input's place.
-void NameHead::add_products(std::vector<Input> inputs, ConstMatrixView factors, std::size_t first,
-                            HeadGradient& gradient) {
-  std::ranges::stable_sort(inputs, {}, &Input::index);
-  const std::size_t width = factors.cols();
-  std::size_t end = gradient.values.size();
-  gradient.values.resize(end + inputs.size() * width);
-  gradient.places.resize(gradient.values.size());
-  for (std::size_t i = 0; i < inputs.size(); ++i) {
-    if (i == 0 || inputs[i].index != inputs[i - 1].index) {
-      std::iota(&gradient.places[end], &gradient.places[end] + width,
-                static_cast<std::uint32_t>(first + inputs[i].index * width));
-      end += width;
-    }
-    add_multiple(inputs[i].value, factors.row(inputs[i].row).data(),
-                 {&gradient.values[end - width], width});
+/// Appends the gradient of the shared weights, of each label's bias, and of the own weights of the
+/// labels that any row has matched.
+void NameHead::add_own_gradients(const HeadRows& rows, FactoredGradient& gradient) const {
+  const std::size_t first = gradient.errors.cols() * gradient.features.cols();
+  std::vector<std::span<const NameMatches::OfLabel>> rest(rows.matches.size());
+  for (std::size_t row = 0; row < rest.size(); ++row) {
+    if (rows.matches[row] != nullptr) rest[row] = rows.matches[row]->labels;
   }
-  gradient.values.resize(end);
-  gradient.places.resize(end);
-}
-
-void NameHead::extend_gradient(const HeadRows& rows, ConstMatrixView errors,
-                               HeadGradient& gradient) const {
-  const std::size_t first = gradient.values.size();
-  const std::size_t dense = names_.shared_gradients() + names_.first_input_weight();
-  gradient.values.resize(first + dense);
-  gradient.places.resize(first + dense);
-  std::iota(gradient.places.begin(), gradient.places.end(), 0U);
-  float* const shared = &gradient.values[first];
-  std::vector<Input> inputs;
-  for (std::size_t row = 0; row < rows.matches.size(); ++row) {
-    if (rows.matches[row] == nullptr) continue;
-    add_inputs(*rows.matches[row], row, inputs);
-    for (float* of_field = shared; const LabelField& field : names_.fields) {
-      of_field += names_.label_weights;
-      for (std::size_t label = field.first; label < field.first + field.size; ++label) {
-        float* const own = shared + names_.shared_gradients() + label * names_.label_weights;
-        for (std::size_t k = 0; k < names_.features; ++k) {
-          const float value = errors(row, label) * feature_at(*rows.matches[row], label, k);
-          shared[k] += name_scales::shared * value;
-          of_field[k] += name_scales::of_field * value;
-          own[k] += name_scales::own * value;
-        }
-        own[names_.features] += name_scales::bias * errors(row, label);
+  const auto add = [&](std::size_t place, std::span<const float> values, float scale) {
+    const std::size_t end = gradient.values.size();
+    gradient.values.resize(end + values.size());
+    gradient.places.resize(end + values.size());
+    for (std::size_t k = 0; k < values.size(); ++k) {
+      gradient.values[end + k] = scale * values[k];
+      gradient.places[end + k] = static_cast<std::uint32_t>(first + place + k);
+    }
+  };
+  add(0, std::vector<float>(names_.shared_gradients()), 0);
+  for (std::size_t of_field = 0; const LabelField& field : names_.fields) {
+    std::array<float, most_name_features> field_sum{};
+    for (std::size_t label = field.first; label < field.first + field.size; ++label) {
+      const std::size_t place = names_.shared_gradients() + label * names_.label_weights;
+      float bias = 0;
+      bool is_matched = false;
+      std::array<float, most_name_features> own{};
+      for (std::size_t row = 0; row < rest.size(); ++row) {
+        const float error = rows.matches[row] != nullptr ? gradient.errors(row, label) : 0;
+        bias += error;
+        if (rest[row].empty() || rest[row].front().label != label) continue;
+        for (std::size_t k = 0; k < own.size(); ++k) own[k] += error * rest[row].front()[k];
+        rest[row] = rest[row].subspan(1);
+        is_matched = true;
       }
+      if (is_matched) {
+        add_multiple(1, own.data(), field_sum);
+        add(place, std::span{own}.first(names_.features), scales_.own);
+      }
+      gradient.values.push_back(scales_.bias * bias);
+      gradient.places.push_back(static_cast<std::uint32_t>(first + place + names_.features));
     }
+    of_field += names_.label_weights;
+    const std::span shared{gradient.values};
+    add_multiple(scales_.shared, field_sum.data(), shared.first(names_.features));
+    add_multiple(scales_.of_field, field_sum.data(), shared.subspan(of_field, names_.features));
   }
-  for (Input& input : inputs)
-    input.value *=
-        input.index < names_.label_inputs ? name_scales::label_input : name_scales::word_input;
-  add_products(std::move(inputs), errors, first + dense, gradient);
 }
 
-HeadGradient NameHead::word_table(const HeadRows& rows, std::size_t slice, float length) const {
-  Matrix labels{rows.matches.size(), names_.labels};
+void NameHead::extend_gradient(const HeadRows& rows, FactoredGradient& gradient) const {
+  add_own_gradients(rows, gradient);
+  for (std::size_t row = 0; row < rows.matches.size(); ++row) {
+    if (rows.matches[row] != nullptr) add_inputs(*rows.matches[row], row, gradient.inputs);
+  }
+  for (SparseInput& input : gradient.inputs) {
+    input.value *= input.index < names_.label_inputs ? scales_.label_input : scales_.word_input;
+  }
+  sort_inputs(gradient.inputs);
+  gradient.first_input = gradient.errors.cols() * gradient.features.cols() +
+                         names_.shared_gradients() + names_.first_input_weight();
+}
+
+/// Gives each of the unit's distinct words in the round's slices the same value.
+FactoredGradient NameHead::word_counts(const HeadRows& rows, std::size_t round,
+                                       float length) const {
+  FactoredGradient table;
+  const std::size_t columns = names_.table_columns;
+  for (const NameMatches* matches : rows.matches) {
+    if (matches == nullptr) continue;
+    for (const std::size_t bucket : matches->buckets) {
+      if (bucket % word_slices / columns == round)
+        table.places.push_back(
+            static_cast<std::uint32_t>(bucket / word_slices * columns + bucket % columns));
+    }
+  }
+  std::ranges::sort(table.places);
+  table.places.erase(std::ranges::unique(table.places).begin(), table.places.end());
+  const std::size_t words = table.places.size();
+  table.values.assign(words, length / std::sqrt(static_cast<float>(words)));
+  return table;
+}
+
+FactoredGradient NameHead::word_table(const HeadRows& rows, std::size_t round, float length,
+                                      Matrix& labels) const {
+  if (counts_words_) return word_counts(rows, round, length);
+  labels = Matrix{rows.matches.size(), names_.labels};
   std::ranges::transform(std::span{rows.targets}.first(labels.size()), labels.data(),
                          [](std::uint8_t target) { return target == 1 ? 1.0F : 0.0F; });
-  std::vector<Input> inputs;
-  for (std::size_t row = 0; row < rows.matches.size(); ++row) {
+  FactoredGradient table{labels, labels.view().columns(0, 0)};
+  for (std::uint32_t row = 0; row < rows.matches.size(); ++row) {
     const auto known = static_cast<std::size_t>(std::ranges::count(labels.row(row), 1.0F));
     if (rows.matches[row] == nullptr || known == 0) continue;
-    const std::size_t before = inputs.size();
+    const std::size_t before = table.inputs.size();
     for (const std::uint16_t bucket : rows.matches[row]->buckets) {
-      if (bucket % word_slices == slice) inputs.push_back({bucket / word_slices, row});
+      if (bucket % word_slices == round)
+        table.inputs.push_back({static_cast<std::uint32_t>(bucket / word_slices), row});
     }
-    const auto words = std::span{inputs}.subspan(before);
-    for (Input& word : words)
+    const auto words = std::span{table.inputs}.subspan(before);
+    for (SparseInput& word : words)
       word.value = length / std::sqrt(static_cast<float>(words.size() * known));
   }
-  HeadGradient table;
-  add_products(std::move(inputs), labels, 0, table);
+  sort_inputs(table.inputs);
   return table;
 }
 
@@ -157,7 +203,7 @@ void NameHead::score_sentences(
   std::vector<float> logits(names_.labels);
   std::vector<std::size_t> last_sentence(names_.slots, SIZE_MAX);
   auto match = note.sentences.begin();
-  auto stated = note.values.begin();
+  std::array found{std::span{note.values}, std::span{note.phrases}};
   for (std::size_t s = 0, word = 0; s < note.words.sentences.size(); ++s) {
     std::ranges::fill(logits, 0.0F);
     for (; match != note.sentences.end() && match->sentence == s; ++match) {
@@ -174,10 +220,13 @@ void NameHead::score_sentences(
       if (names_.label_inputs > 0)
         add_input(match->label, static_cast<float>(features[all_sentences]), logits);
     }
-    for (; stated != note.values.end() && stated->sentence == s; ++stated) {
-      for (std::size_t k = word_features; k < names_.features; ++k)
-        logits[stated->label] += weights_[stated->label * names_.label_weights + k] *
-                                 static_cast<float>(stated->features[k]);
+    for (std::span<const SentenceFeatures>& rest : found) {
+      for (; !rest.empty() && rest.front().sentence == s; rest = rest.subspan(1)) {
+        const auto& [sentence, label, features] = rest.front();
+        for (std::size_t k = word_features; k < names_.features; ++k)
+          logits[label] +=
+              weights_[label * names_.label_weights + k] * static_cast<float>(features[k]);
+      }
     }
     for (; word < note.words.sentences[s].end; ++word) {
       const WordHash hash = note.words.words[word];

@@ -18,10 +18,10 @@ constexpr std::size_t negation_reach = 5;
 
 }  // namespace
 
-NameMatcher::NameMatcher(const TaskConfig& task)
-    : labels_{task.labels.size()}, features_{name_features(task)} {
+NameMatcher::NameMatcher(const TaskConfig& task) : labels_{task.labels.size()} {
   if (task.reads_context()) context_.emplace(task);
   const std::vector<LabelName> names = names_of_labels(task);
+  if (task.reads_phrases()) phrases_.emplace(labels_, names);
   std::vector<std::vector<LabelName>> by_label(labels_);
   for (const LabelName& name : names) by_label[name.label].push_back(name);
   std::vector<std::vector<WordHash>> words;
@@ -97,7 +97,8 @@ class NameMatcher::Pass {
         out_{out},
         names_(matcher.label_of_name_.size()),
         last_sentence_(matcher.known_.size()),
-        match_of_label_(matcher.labels_) {}
+        match_of_label_(matcher.labels_),
+        features_end_(matcher.labels_) {}
 
   void read_sentence(std::span<const WordHash> words, std::string_view text) {
     first_match_ = out_.sentences.size();
@@ -124,12 +125,13 @@ class NameMatcher::Pass {
   }
 
   void finish() {
-    std::vector<std::array<double, most_name_features>> labels(matcher_.labels_);
     const auto raise = [](double& feature, double value) { feature = std::max(feature, value); };
-    for (std::size_t name = 0; name < names_.size(); ++name)
-      raise(labels[matcher_.label_of_name_[name]][in_note], names_[name].in_note);
+    for (std::size_t name = 0; name < names_.size(); ++name) {
+      if (names_[name].in_note > 0)
+        raise(features_of(matcher_.label_of_name_[name])[in_note], names_[name].in_note);
+    }
     for (const SentenceMatch& match : out_.sentences) {
-      auto& own = labels[match.label];
+      auto& own = features_of(match.label);
       raise(own[in_note], match.share);
       raise(own[best_sentence], match.share * match.share);
       own[all_sentences] += match.share * match.share;
@@ -137,17 +139,42 @@ class NameMatcher::Pass {
       raise(own[affirmed_name], match.affirmed_share * match.affirmed_share);
       raise(own[by_pattern], match.has_pattern ? 1 : 0);
     }
-    for (const StatedValue& value : out_.values) {
-      auto& own = labels[value.label];
-      for (std::size_t k = word_features; k < own.size(); ++k)
+    for (const SentenceFeatures& value : out_.values) {
+      auto& own = features_of(value.label);
+      for (std::size_t k = word_features; k < context_features; ++k)
         own[k] = std::min(1.0, own[k] + value.features[k]);
     }
+    for (const SentenceFeatures& phrase : out_.phrases) {
+      auto& own = features_of(phrase.label);
+      for (std::size_t k = context_features; k < own.size(); ++k) raise(own[k], phrase.features[k]);
+    }
+    store();
+  }
+
+ private:
+  struct NameShares {
+    double in_note = 0, in_sentence = 0, affirmed = 0;
+  };
+  using Features = std::array<double, most_name_features>;
+
+  Features& features_of(std::size_t label) {
+    std::size_t& end = features_end_[label];
+    if (end == 0) {
+      features_.emplace_back();
+      end = features_.size();
+    }
+    return features_[end - 1];
+  }
+
+  void store() {
     NameMatches& matches = out_.matches;
-    matches.features.resize(labels.size() * matcher_.features_);
-    for (std::uint8_t* next = matches.features.data(); auto& own : labels) {
+    matches.labels.reserve(features_.size());
+    for (std::uint32_t label = 0; label < matcher_.labels_; ++label) {
+      if (features_end_[label] == 0) continue;
+      Features& own = features_of(label);
       own[all_sentences] = damped_sum(own[all_sentences]);
-      next = std::ranges::transform(std::span{own}.first(matcher_.features_), next, stored_feature)
-                 .out;
+      std::ranges::transform(own, matches.labels.emplace_back(label).features.begin(),
+                             stored_feature);
     }
     for (std::size_t at = 0; at < buckets_.size(); ++at) {
       for (std::uint64_t bits = buckets_[at]; bits != 0; bits &= bits - 1) {
@@ -156,11 +183,6 @@ class NameMatcher::Pass {
       }
     }
   }
-
- private:
-  struct NameShares {
-    double in_note = 0, in_sentence = 0, affirmed = 0;
-  };
 
   /// `last` is 1 + the last sentence that had the word, or 0.
   void add_word(const KnownWord& known, std::size_t& last, bool is_negated) {
@@ -191,11 +213,15 @@ class NameMatcher::Pass {
   std::vector<NameShares> names_;
   std::vector<std::uint32_t> touched_;  ///< the names of which this sentence has a word
   std::vector<std::size_t> last_sentence_, match_of_label_;
+  std::vector<Features> features_;         ///< of the labels that have any
+  std::vector<std::size_t> features_end_;  ///< It has 1 + each label's place in these, or 0.
   std::array<std::uint64_t, word_buckets / 64> buckets_ = {};
 };
 
 MatchedText NameMatcher::match(std::string_view text) const {
-  MatchedText out{.words = read_note_words(text, context_.has_value())};
+  const Spelling spelling = phrases_ ? Spelling::keep : Spelling::drop;
+  MatchedText out{.words = read_note_words(text, context_.has_value(), spelling)};
+  if (phrases_) out.phrases = phrases_->match(out.words);
   if (context_) out.values = context_->match(out.words);
   out.sentences.reserve(out.words.words.size());
   Pass pass{*this, out};

@@ -3,6 +3,7 @@
 
 #include "clinical/heads/names/context_matcher.hpp"
 #include "clinical/heads/names/name_matches.hpp"
+#include "clinical/heads/names/phrase_matcher.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/note_words.hpp"
 
@@ -21,7 +22,8 @@ struct MatchedText {
   NameMatches matches = {};
   NoteWords words = {};
   std::vector<SentenceMatch> sentences = {};  ///< in the order of the sentences
-  std::vector<StatedValue> values = {};       ///< in the same order
+  /// These are the values in their context, and the phrases, each in the same order.
+  std::vector<SentenceFeatures> values = {}, phrases = {};
 };
 
 /// Any number of threads may use it. What it finds in a text depends on no other text.
@@ -48,8 +50,9 @@ class NameMatcher {
   KnownWord& insert(WordHash word);
   void add_field(const LabelField& field, std::span<const std::vector<WordHash>> words);
 
-  std::size_t labels_, features_;
+  std::size_t labels_;
   std::optional<ContextMatcher> context_;
+  std::optional<PhraseMatcher> phrases_;
   std::vector<std::uint32_t> label_of_name_;
   std::vector<std::pair<std::size_t, std::shared_ptr<const re2::RE2>>> patterns_;
   std::vector<KnownWord> known_{1};   ///< The first stands for all other words.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <ranges>
 
 namespace hippocrypt::task {
 namespace {
@@ -9,6 +11,11 @@ namespace {
 constexpr double sum_damping = 0.6;
 
 }  // namespace
+
+NameMatches::OfLabel NameMatches::of(std::size_t label) const {
+  const auto found = std::ranges::lower_bound(labels, label, {}, &OfLabel::label);
+  return found != labels.end() && found->label == label ? *found : OfLabel{};
+}
 
 std::uint8_t stored_feature(double value) {
   if (value == 0) return 0;  // Nearly all features are, and a division is slow.
@@ -19,25 +26,24 @@ double damped_sum(double squares) { return squares > 0 ? sum_damping * std::log1
 
 NameMatches matches_of_case(const TaskConfig& task, std::span<const NameMatches* const> notes) {
   if (notes.size() == 1) return *notes.front();
-  const std::size_t features = name_features(task);
-  NameMatches all{std::vector<std::uint8_t>(task.labels.size() * features)};
+  NameMatches all;
   for (const NameMatches* note : notes) all.name_words = std::max(all.name_words, note->name_words);
-  std::vector<double> squares(task.labels.size());
+  std::map<std::uint32_t, std::pair<NameMatches::OfLabel, double>> labels;
   for (const NameMatches* note : notes) {
     const bool is_related = has_multi_label(task) || 3 * note->name_words + 4 >= 2 * all.name_words;
-    if (is_related)
-      all.buckets.insert(all.buckets.end(), note->buckets.begin(), note->buckets.end());
-    for (std::size_t at = 0; at < all.features.size(); ++at) {
-      const std::uint8_t value = note->features[at];
-      const std::size_t feature = at % features;
-      if (value == 0 || (!is_related && (feature == in_note || feature == all_sentences))) continue;
-      if (feature == all_sentences)
-        squares[at / features] += std::expm1(value * double{NameMatches::unit} / sum_damping);
-      all.features[at] = std::max(all.features[at], value);
+    if (is_related) all.buckets.append_range(note->buckets);
+    for (NameMatches::OfLabel own : note->labels) {
+      if (!is_related) own.features[in_note] = own.features[all_sentences] = 0;
+      auto& [most, squares] = labels[own.label];
+      most.label = own.label;
+      squares += std::expm1(double{own[all_sentences]} / sum_damping);
+      std::ranges::transform(most.features, own.features, most.features.begin(), std::ranges::max);
     }
   }
-  for (std::size_t label = 0; label < squares.size(); ++label)
-    all.features[label * features + all_sentences] = stored_feature(damped_sum(squares[label]));
+  for (auto& [most, squares] : labels | std::views::values) {
+    most.features[all_sentences] = stored_feature(damped_sum(squares));
+    all.labels.push_back(most);
+  }
   std::ranges::sort(all.buckets);
   all.buckets.erase(std::unique(all.buckets.begin(), all.buckets.end()), all.buckets.end());
   return all;

@@ -1,6 +1,7 @@
 #pragma once
 // What a note or a case has of the labels' names, and its words. It is patient data.
 
+#include <array>
 #include <span>
 
 #include "task/config/name_layout.hpp"
@@ -12,9 +13,26 @@ struct NameMatches {
   /// labels.
   static constexpr float unit = 1.0F / 64;
 
-  std::vector<std::uint8_t> features = {};  ///< (labels, name_features)
+  struct OfLabel {
+    std::uint32_t label = 0;
+    std::array<std::uint8_t, most_name_features> features = {};
+
+    float operator[](std::size_t feature) const {
+      return unit * static_cast<float>(features[feature]);
+    }
+  };
+
+  std::vector<OfLabel> labels = {};         ///< ascending; all features of the others are 0
   std::vector<std::uint16_t> buckets = {};  ///< ascending; without stop words and numbers
   std::size_t name_words = 0;               ///< how many distinct words of any name it has
+
+  OfLabel of(std::size_t label) const;
+};
+
+/// Holds what one sentence has of a label.
+struct SentenceFeatures {
+  std::size_t sentence = 0, label = 0;
+  std::array<double, most_name_features> features = {};
 };
 
 std::uint8_t stored_feature(double value);

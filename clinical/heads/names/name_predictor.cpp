@@ -16,13 +16,11 @@
 namespace hippocrypt::task {
 
 struct NameModel {
-  NameModel(TaskConfig learned, std::span<const float> own)
-      : task{std::move(learned)}, values{own.begin(), own.end()} {}
-  NameModel(const NameModel&) = delete;  // The head points at the values.
+  NameModel(TaskConfig learned, std::span<const float> values)
+      : task{std::move(learned)}, head{task, values} {}
 
   TaskConfig task;
-  std::vector<float> values;
-  NameHead head{task, values};
+  NameHead head;
   NameMatcher matcher{task};
   std::vector<LabelField> fields = label_fields(task);
 };

@@ -11,10 +11,14 @@
 namespace hippocrypt::federation {
 namespace {
 
+/// Units are multiplied together until they have so many rows.
+constexpr std::size_t product_rows = 256;
+
 /// Returns the matches of a case that has every name and every word.
 task::NameMatches fullest_matches(const task::TaskConfig& task) {
-  task::NameMatches all{std::vector<std::uint8_t>(task.labels.size() * name_features(task), 1),
-                        std::vector<std::uint16_t>(task::word_buckets)};
+  task::NameMatches all{.buckets = std::vector<std::uint16_t>(task::word_buckets)};
+  for (std::uint32_t label = 0; label < task.labels.size(); ++label)
+    all.labels.emplace_back(label).features.fill(1);
   std::iota(all.buckets.begin(), all.buckets.end(), std::uint16_t{0});
   return all;
 }
@@ -81,12 +85,25 @@ class StoredFeatureSource final : public GradientSource {
                               ClippedSum& sum) const {
     const WhitenedHead head = whitened_head(local());
     UnitLosses losses(count);
-    const auto add_unit = [&](std::size_t unit, std::size_t, ClippedSum& own) -> Status {
-      HIPPOCRYPT_TRY(const task::HeadRows rows, read(unit));
-      losses[unit] = head.add_unit(rows, word_slice_of(phase()), own);
+    // Each thread gets several pieces, because units differ in their rows.
+    const std::size_t piece_units =
+        std::clamp<std::size_t>(count / (4 * local().threads), 1, ClippedSum::most_product_units);
+    const auto add_piece = [&](std::size_t piece, std::size_t, ClippedSum& own) -> Status {
+      const std::size_t end = std::min(count, (piece + 1) * piece_units);
+      for (std::size_t first = piece * piece_units; first < end;) {
+        std::vector<task::HeadRows> units;
+        for (std::size_t rows = 0; rows < product_rows && first + units.size() < end;) {
+          HIPPOCRYPT_TRY(task::HeadRows unit, read(first + units.size()));
+          rows += unit.features.rows();
+          units.push_back(std::move(unit));
+        }
+        head.add_units(units, word_slice_of(phase()), own, std::span{losses}.subspan(first));
+        first += units.size();
+      }
       return {};
     };
-    HIPPOCRYPT_TRY_VOID(add_in_parallel(count, local().threads, sum, add_unit));
+    const std::size_t pieces = (count + piece_units - 1) / piece_units;
+    HIPPOCRYPT_TRY_VOID(add_in_parallel(pieces, local().threads, sum, add_piece));
     return losses;
   }
 
@@ -104,14 +121,14 @@ class FreshFeatureSource final : public MicroBatchSource {
     HIPPOCRYPT_TRY(const Matrix states,
                    local().transformer.hidden(batch.packed, &adapter, adapter.blocks()));
     const WhitenedHead head = whitened_head(local());
-    UnitLosses losses;
+    UnitLosses losses(batch.members.size());
     for (std::size_t i = 0; i < batch.members.size(); ++i) {
       task::HeadRows rows =
           local().head->rows_of_states(batch.members[i], batch.columns_of(i, states.view()));
       rows.features = local().whitening().apply(rows.features);
       const auto guard = lock();
-      losses.push_back(
-          head.add_unit(rows, word_slice_of(phase()), i < batch.units ? sum : discarded));
+      head.add_units({&rows, 1}, word_slice_of(phase()), i < batch.units ? sum : discarded,
+                     {&losses[i], 1});
     }
     return losses;
   }

@@ -4,7 +4,6 @@
 
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
-#include "federation/client/training/lot_gradients.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -33,6 +32,21 @@ double unit_backward(const task::Head& head, const Matrix& weights,
   return sum / static_cast<double>(count);
 }
 
+/// Returns the features and matches of all units, one after another.
+task::HeadRows joined_rows(std::span<const task::HeadRows> units, std::size_t width) {
+  std::size_t count = 0;
+  for (const task::HeadRows& rows : units) count += rows.features.rows();
+  task::HeadRows all{Matrix::for_overwrite(count, width)};
+  for (std::size_t first = 0; const task::HeadRows& rows : units) {
+    HIPPOCRYPT_CHECK(rows.features.size() == rows.features.rows() * width);
+    std::ranges::copy(rows.features.values(), all.features.data() + first * width);
+    all.matches.resize(first);
+    all.matches.append_range(rows.matches);
+    first += rows.features.rows();
+  }
+  return all;
+}
+
 }  // namespace
 
 TokenSequence dummy_sequence(std::size_t tokens, const task::Head* head) {
@@ -53,28 +67,30 @@ WhitenedHead::WhitenedHead(std::unique_ptr<const task::Head> head, const Matrix&
   gemm<float>(Transpose::yes, inverse, Transpose::yes, raw, transposed_.view());
 }
 
-double WhitenedHead::add_unit(const task::HeadRows& rows, std::optional<std::uint32_t> word_slice,
-                              privacy::LotAccumulator& sum) const {
-  Matrix errors = rows.features.rows() > 0 ? logits(rows) : Matrix{};
-  const double loss = errors.rows() > 0 ? head_->loss(rows.targets, errors.view()) /
-                                              static_cast<double>(errors.rows())
-                                        : loss_without_rows({});
-  if (word_slice) {
-    const task::HeadGradient table = head_->word_table(rows, *word_slice, scale_);
-    sum.add_sparse(table.places, table.values);
-    return loss;
+void WhitenedHead::add_units(std::span<const task::HeadRows> units,
+                             std::optional<std::uint32_t> word_slice, privacy::LotAccumulator& sum,
+                             std::span<double> losses) const {
+  const task::HeadRows all = joined_rows(units, transposed_.rows());
+  // The logits of a row have the same bits beside any other rows.
+  Matrix errors = all.features.rows() > 0 ? logits(all) : Matrix{0, transposed_.cols()};
+  std::vector<FactoredGradient> gradients;
+  std::vector<Matrix> tabled_labels(units.size());
+  for (std::size_t u = 0, first = 0; u < units.size(); ++u) {
+    const task::HeadRows& rows = units[u];
+    const std::size_t count = rows.features.rows();
+    const MatrixView own = errors.view().row_block(first, count);
+    losses[u] = count > 0 ? head_->loss(rows.targets, own) / static_cast<double>(count)
+                          : loss_without_rows({});
+    if (word_slice) {
+      gradients.push_back(head_->word_table(rows, *word_slice, scale_, tabled_labels[u]));
+    } else {
+      for (float& value : std::span{own.data(), count * own.cols()}) value *= scale_;
+      gradients.push_back({own, all.features.view().row_block(first, count)});
+      head_->extend_gradient(rows, gradients.back());
+    }
+    first += count;
   }
-  for (float& value : errors.values()) value *= scale_;
-  task::HeadGradient gradient{std::vector<float>(transposed_.size())};
-  if (errors.rows() > 0) {
-    head_->weight_gradient(
-        rows, errors,
-        {gradient.values.data(), errors.cols(), transposed_.rows(), transposed_.rows()});
-  }
-  head_->extend_gradient(rows, errors, gradient);
-  gradient.places.empty() ? add_head_gradient(gradient.values, sum)
-                          : sum.add_sparse(gradient.places, gradient.values);
-  return loss;
+  sum.add_products(gradients);
 }
 
 HeadBackward head_backward(const task::Head& head, const Matrix& weights, const MicroBatch& batch,

@@ -23,10 +23,10 @@ class WhitenedHead {
   Matrix logits(const task::HeadRows& rows) const {
     return head_->whitened_logits(transposed_, rows);
   }
-  /// Adds the clipped gradient of a unit's rows to `sum`, or with a `word_slice` their part of its
-  /// table. Returns their mean loss.
-  double add_unit(const task::HeadRows& rows, std::optional<std::uint32_t> word_slice,
-                  privacy::LotAccumulator& sum) const;
+  /// Adds the clipped gradient of each unit's rows to `sum`, or with a `word_slice` their part of
+  /// its table, and writes their mean loss. It takes up to LotAccumulator::most_product_units.
+  void add_units(std::span<const task::HeadRows> units, std::optional<std::uint32_t> word_slice,
+                 privacy::LotAccumulator& sum, std::span<double> losses) const;
 
  private:
   std::unique_ptr<const task::Head> head_;

@@ -84,7 +84,7 @@ struct LocalModel {
   const Whitening& whitening() const;
   /// Returns the head with the adapter's values, until those change.
   std::unique_ptr<const task::Head> loaded_head() const {
-    return task::make_head(config.task, adapter.names().values());
+    return task::make_head(config.task, adapter.names().values(), config.head.learning_rate);
   }
 
   /// Returns the tokens of the longest sequence that the settings allow.

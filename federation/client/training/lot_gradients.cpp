@@ -29,10 +29,6 @@ void add_with_heads(const privacy::UnitGradients& lora, HeadGradients heads,
 
 }  // namespace
 
-void add_head_gradient(std::span<const float> gradient, privacy::LotAccumulator& lot) {
-  add_with_heads({1, 0, {}, {}}, {{gradient.data(), 1, gradient.size()}}, lot, 1);
-}
-
 void add_units(const model::LoraTape& tape, UnitSpans units, privacy::LotAccumulator& lot,
                std::size_t threads, HeadGradients heads, std::span<const double> weights) {
   const auto squares = model::unit_squares(tape, units, threads);

@@ -14,9 +14,6 @@ namespace hippocrypt::federation {
 /// Says where the sequences of each unit lie in a micro-batch.
 using UnitSpans = std::span<const std::vector<model::SequenceSpan>>;
 
-/// Adds one unit's clipped gradient to a `lot` that has a single layer.
-void add_head_gradient(std::span<const float> gradient, privacy::LotAccumulator& lot);
-
 /// Holds a row for each unit: the gradient of a head that is trained beside LoRA, which is the last
 /// layer of the sum. Without such a head it has no columns.
 struct HeadGradients {

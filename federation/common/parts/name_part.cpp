@@ -41,7 +41,8 @@ class NamePart final : public TrainablePart {
 
   void follow(const Phase&, std::span<const float> change,
               model::LoraAdapter& adapter) const override {
-    layout().move(change, adapter.names().values());
+    const task::NameScales scales = name_scales(config().task, config().head.learning_rate);
+    layout().move(change, scales, adapter.names().values());
   }
 
   void finish_round(std::uint64_t round, std::size_t hospitals, const model::LoraConfig&,

@@ -193,15 +193,15 @@ SettingRows settings_of(task::TaskConfig& config) {
        "find sentences, headings and listed terms. The head of `adapter.start` keeps its own",
        "the newest"},
       {"matching", whole(config.matching, {0, task::newest_matching}), Use::result_if_set,
-       "`classification` with a head: 2 gives it [name features](how-to/label-names.md), and with "
-       "them evidence; 1 ignores the context of values; 0 is a plain head, which PEFT can load. "
-       "The "
-       "head of `adapter.start` keeps its own",
-       "2; 0 for an encoder without a recipe"},
+       "`classification` with a head: 3 gives it [name features](how-to/label-names.md), and with "
+       "them evidence; 2 ignores the phrases of names, and 1 also the context of values; 0 is a "
+       "plain head, which PEFT can load. The head of `adapter.start` keeps its own",
+       "3; 0 for an encoder without a recipe"},
       {"selected_words", flag(config.selected_words), Use::result_if_set,
        "such a head also has weights for words, which the run's first rounds select", "derived"},
       {"names", Values{&config.names.edit()}, Use::result_if_set,
-       "further public names of the labels, each as `LABEL: NAME` or `LABEL: /PATTERN/`",
+       "further public names of the labels, each as `LABEL: NAME` or `LABEL: /PATTERN/`. "
+       "`LABEL: code=CODE` and `LABEL: name=NAME` give another spelling of the label",
        "none, or those of `adapter.start`"},
   };
   std::ranges::move(settings_of(config.decoding), std::back_inserter(rows));

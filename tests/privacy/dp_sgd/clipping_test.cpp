@@ -9,24 +9,9 @@
 #include <gtest/gtest.h>
 
 #include "base/random.hpp"
+#include "tests/support/accumulator_peer.hpp"
 
 namespace hippocrypt::privacy {
-
-/// The tests may see a sum without noise.
-struct LotAccumulatorTestPeer {
-  static std::vector<std::int64_t> integers(const LotAccumulator& lot) {
-    const auto values = lot.sum_.reveal();
-    return {values.begin(), values.end()};
-  }
-  static std::int64_t counter(const LotAccumulator& lot) { return lot.below_clip_; }
-  static std::vector<double> sum(const LotAccumulator& lot) {
-    std::vector<double> out;
-    for (const std::int64_t x : lot.sum_.reveal()) {
-      out.push_back(static_cast<double>(x) * lot.rule().unit());
-    }
-    return out;
-  }
-};
 
 namespace clipping_test {
 
@@ -233,19 +218,6 @@ TEST(LotAccumulator, GivesTheSameIntegersInEveryOrder) {
     backward.add(units[units.size() - 1 - i]);
   }
   EXPECT_EQ(LotAccumulatorTestPeer::integers(forward), LotAccumulatorTestPeer::integers(backward));
-}
-
-TEST(LotAccumulator, AddsASparseGradientLikeItsDenseForm) {
-  const std::vector<std::uint32_t> places{3, 7, 63};
-  LotAccumulator sparse{size, flat_rule(1.0)}, dense{size, flat_rule(1.0)};
-  for (const Gradient& values : {Gradient{4, -3, 12}, {0.25F, 0.5F, 0}, {1, not_a_number, 1}}) {
-    Gradient whole(size);
-    for (std::size_t i = 0; i < places.size(); ++i) whole[places[i]] = values[i];
-    sparse.add_sparse(places, values);
-    dense.add(whole);
-  }
-  EXPECT_EQ(LotAccumulatorTestPeer::integers(sparse), LotAccumulatorTestPeer::integers(dense));
-  EXPECT_NEAR(LotAccumulatorTestPeer::sum(sparse)[63], 12.0 / 13, 1e-4);
 }
 
 TEST(LotAccumulator, ClipsEveryLayerOnItsOwn) {

@@ -6,7 +6,7 @@
 
 #include "base/cpu.hpp"
 
-namespace hippocrypt::model {
+namespace hippocrypt {
 
 #if defined(__x86_64__)
 template <class Loops>
@@ -24,4 +24,4 @@ void with_wide_vectors([[maybe_unused]] std::size_t length, const Loops& loops) 
   loops();
 }
 
-}  // namespace hippocrypt::model
+}  // namespace hippocrypt

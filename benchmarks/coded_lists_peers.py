@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+"""Times the classifier's steps beside Opacus's, and `classify` beside scikit-learn, on one core each.
+
+Opacus trains the same head with ghost clipping, on random features of the same shapes. It is spared each label's own
+weights for its names, which ghost clipping cannot take, and the empty slots of words.
+"""
+
+import argparse
+import json
+import os
+import runpy
+import time
+from pathlib import Path
+
+import torch
+from coded_lists import FIELDS, Visits, add_arguments
+from opacus import PrivacyEngine
+from sklearn.feature_extraction.text import TfidfVectorizer
+from sklearn.svm import LinearSVC
+from written_answers import read_rows, write_rows
+
+TIMED_STEPS = 5
+MICRO_BATCH = 500  # Its features of names fit into the processor's cache.
+
+
+class Head(torch.nn.Module):
+    def __init__(self, inputs: int, features: int, sizes: list[int]) -> None:
+        super().__init__()
+        self.linear = torch.nn.Linear(inputs, sum(sizes))
+        self.names = torch.nn.ModuleList(torch.nn.Linear(features, 1, bias=False) for _ in sizes)
+
+    def forward(self, inputs: torch.Tensor, names: list[torch.Tensor]) -> torch.Tensor:
+        of_names = [layer(own).squeeze(2) for layer, own in zip(self.names, names, strict=True)]
+        return self.linear(inputs) + torch.cat(of_names, 1)
+
+
+class FieldLoss(torch.nn.Module):
+    reduction = "mean"
+
+    def __init__(self, sizes: list[int]) -> None:
+        super().__init__()
+        self.sizes = sizes
+
+    def forward(self, logits: torch.Tensor, targets: torch.Tensor) -> torch.Tensor:
+        return torch.stack([torch.nn.functional.cross_entropy(own, target, reduction=self.reduction)
+                            for own, target in zip(logits.split(self.sizes, 1), targets.T, strict=True)]).sum(0)
+
+
+def opacus_step_seconds(adapter: Path, patients: int) -> float:
+    task = json.loads((adapter / "adapter_record.json").read_text())["task"]
+    script = runpy.run_path(str(adapter / "labels.py"))
+    tensors = script["read_tensors"](adapter / "adapter_model.safetensors")
+    words = sum(place > 0 for place in tensors["head.names"][-script["SLOTS"]:])
+    sizes = [sum(label.startswith(f"{field}=") for label in task["labels"]) for field in FIELDS]
+    width = len(tensors["head.linear"]) // sum(sizes) - 1 + words
+    features = script["FEATURES"] + len(script["CONTEXT"]) + script["PHRASE_FEATURES"]
+    inputs, targets = torch.randn(patients, width), torch.zeros(patients, len(sizes), dtype=torch.long)
+    names = [torch.rand(patients, size, features) for size in sizes]
+    head = Head(width, features, sizes)
+    model, optimizer, loss, _ = PrivacyEngine().make_private(
+        module=head, optimizer=torch.optim.SGD(head.parameters(), lr=1, momentum=0.8), criterion=FieldLoss(sizes),
+        data_loader=torch.utils.data.DataLoader(torch.utils.data.TensorDataset(inputs), batch_size=patients),
+        noise_multiplier=4, max_grad_norm=1, poisson_sampling=False, grad_sample_mode="ghost")
+    began = time.process_time()
+    for first in list(range(0, patients, MICRO_BATCH)) * TIMED_STEPS:
+        own = slice(first, first + MICRO_BATCH)
+        optimizer.signal_skip_step(do_skip=first + MICRO_BATCH < patients)
+        loss(model(inputs[own], [field[own] for field in names]), targets[own]).backward()
+        optimizer.step()
+        optimizer.zero_grad()
+    return (time.process_time() - began) / TIMED_STEPS
+
+
+def time_steps(visits: Visits) -> Path:
+    run = visits.train_one("timed", visits.training, visits.flags.epsilon[0])
+    ends = run.times("step")[-31:]
+    ours, theirs = (ends[-1] - ends[0]) / 30, opacus_step_seconds(run.folder / "adapter", len(visits.training))
+    print(f"a step: {ours:.2f} s, and Opacus {theirs:.2f} s; the ratio is {theirs / ours:.1f}", flush=True)
+    return run.folder / "adapter"
+
+
+def time_classify(visits: Visits, adapter: Path) -> None:
+    """The peer's time leaves out the start of Python and the loading of its model."""
+    words = TfidfVectorizer(ngram_range=(1, 2), min_df=2, sublinear_tf=True)
+    matrix = words.fit_transform(row["text"] for row in visits.training)
+    models = [LinearSVC().fit(matrix, [row[field] for row in visits.training]) for field in FIELDS]
+    for count in visits.flags.notes:
+        notes = write_rows(visits.flags.work / "many.csv", [
+            {"patient_id": str(i), "text": f"{i} {visits.development[i % len(visits.development)]['text']}"}
+            for i in range(count)])
+        table = visits.flags.work / "many-answers.csv"
+        table.unlink(missing_ok=True)
+        ours = visits.program.run("classify", notes, "--adapter", adapter, "-o", table).seconds
+        began = time.perf_counter()
+        matrix = words.transform(row["text"] for row in read_rows(notes))
+        write_rows(table, [dict(zip(FIELDS, row, strict=True))
+                           for row in zip(*(model.predict(matrix) for model in models), strict=True)])
+        theirs = time.perf_counter() - began
+        print(f"{count} notes: {ours:.2f} s, and scikit-learn {theirs:.3f} s; the ratio is {theirs / ours:.2f}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    add_arguments(parser)
+    parser.add_argument("--notes", type=int, nargs="*", default=[10, 100_000], help="numbers of notes to classify")
+    flags = parser.parse_args()
+    flags.work.mkdir(parents=True, exist_ok=True)
+    os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
+    torch.set_num_threads(1)
+    visits = Visits(flags)
+    time_classify(visits, time_steps(visits))
+
+
+if __name__ == "__main__":
+    main()
