@@ -190,15 +190,17 @@ TEST_F(TermForms, AHistologyIsNotNamedAfterADrugWithItsNumber) {
 }
 
 TEST_F(TermForms, OnlyAHierarchyOfPrefixesGivesNamesFromBelow) {
-  EXPECT_EQ(names({"C50"}, "code,term\nC50,breast\nC50.0,nipple\n"), "C50: breast|C50: nipple");
+  EXPECT_EQ(names({"C50"}, "code,term\nC50,breast\nC50.0,nipple\n"),
+            "C50: name=breast|C50: nipple");
   EXPECT_EQ(names({"428"}, "code,term\n4281,left heart failure\n"), "428: left heart failure");
   EXPECT_EQ(names({"4280", "4019"}, "code,term\n428.0,failure\n401.9,pressure\n"),
             "4019: pressure|4280: failure");
-  EXPECT_EQ(names({"428.0"}, "code,term\n428.0,congestive\n428.1,left\n"), "428.0: congestive");
+  EXPECT_EQ(names({"428.0"}, "code,term\n428.0,congestive\n428.1,left\n"),
+            "428.0: name=congestive");
   for (const std::string prefix : {"DOID:", "C", ""}) {
     EXPECT_EQ(names({prefix + "1324"},
                     fmt::format("code,term\n{0}1324,lung cancer\n{0}13240,tooth loss\n", prefix)),
-              prefix + "1324: lung cancer");
+              prefix + "1324: name=lung cancer");
   }
 }
 

@@ -110,6 +110,10 @@ std::optional<NameColumns> name_columns_of(const std::vector<std::string>& heade
   const std::size_t width = header.size();
   const bool has_only_names = columns.name < width && width == (columns.field < width ? 2 : 1);
   if (std::min(columns.value, columns.code) >= width && !has_only_names) return {};
+  // A terminology of several systems may have one code twice, so it is no list.
+  const bool has_systems =
+      place("vocabulary vocabulary_id vocab system codesystem sab version", true) < width;
+  if (has_systems && std::min({columns.field, columns.value, columns.pattern}) >= width) return {};
   return columns;
 }
 
