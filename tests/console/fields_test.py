@@ -52,8 +52,7 @@ class RegistryTest(unittest.TestCase):
         browser.click("Next")
         for name, value in (("patients", "40"), ("epsilon", "8")):
             browser.fill(name, value)
-        browser.click("They identify nobody")
-        browser.see("Epsilon after each round")
+        browser.see("Epsilon after each round")  # The table lists all labels, so nobody must confirm them.
         browser.click("Next")
         browser.see("Memory")
         browser.click("Start")

@@ -197,8 +197,8 @@ class Tables(ProgramTest):
         self.succeed("init", "--effort", "quick", "--notes", "notes.csv", "--internal")
         self.succeed("train", "study.toml")
         row = json.loads(self.succeed("classify", "notes.csv", "--run", "study", "--format=json"))[0]
-        self.assertEqual(list(row), ["patient", "note", "label", "likeliest", "likeliest_p", "evidence",
-                                     "hippocrypt_origin"])
+        self.assertEqual(list(row), ["patient", "note", "label", "confidence", "likeliest", "likeliest_p",
+                                     "evidence", "hippocrypt_origin"])
         self.assertCountEqual(row["likeliest"][:2], row["label"])
         self.assertIn({"value": "baba", "text": "Has baba.", "note": "0", "begin": 0, "end": 9}, row["evidence"])
         self.succeed("classify", "notes.csv", "--run", "study", "--format=omop", "-o", "rows.csv")

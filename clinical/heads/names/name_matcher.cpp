@@ -16,12 +16,27 @@ namespace {
 /// A word is negated if one of so many words before it in its sentence negates.
 constexpr std::size_t negation_reach = 5;
 
+/// Leaves out the names that several fields have, such as "positive". Only their context tells
+/// which field they are about.
+std::vector<LabelName> names_of_one_field(const TaskConfig& task, std::vector<LabelName> names) {
+  const std::vector<LabelField> fields = label_fields(task);
+  std::unordered_map<std::string_view, std::uint64_t> fields_of_name;
+  for (const LabelName& name : names) {
+    const auto after = std::ranges::upper_bound(fields, name.label, {}, &LabelField::first);
+    if (!name.is_pattern)
+      fields_of_name[name.text] |= std::uint64_t{1} << (after - fields.begin() - 1);
+  }
+  std::erase_if(
+      names, [&](const LabelName& name) { return std::popcount(fields_of_name[name.text]) > 1; });
+  return names;
+}
+
 }  // namespace
 
 NameMatcher::NameMatcher(const TaskConfig& task) : labels_{task.labels.size()} {
   if (task.reads_context()) context_.emplace(task);
   const std::vector<LabelName> names = names_of_labels(task);
-  if (task.reads_phrases()) phrases_.emplace(labels_, names);
+  if (task.reads_phrases()) phrases_.emplace(labels_, names_of_one_field(task, names));
   std::vector<std::vector<LabelName>> by_label(labels_);
   for (const LabelName& name : names) by_label[name.label].push_back(name);
   std::vector<std::vector<WordHash>> words;

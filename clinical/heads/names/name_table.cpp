@@ -97,7 +97,9 @@ std::optional<NameColumns> name_columns_of(const std::vector<std::string>& heade
       return notes::has_word(words, lower(cell));
     };
     const auto ends_so = [&](const std::string& cell) {
-      return may_be_last_word && is_it(cell.substr(cell.find_last_of(" _") + 1));
+      // With a wrong separator, the whole header is one cell.
+      return may_be_last_word && cell.find_first_of(",;|\t") == std::string::npos &&
+             is_it(cell.substr(cell.find_last_of(" _") + 1));
     };
     auto found = std::ranges::find_if(header, is_it);
     if (found == header.end()) found = std::ranges::find_if(header, ends_so);

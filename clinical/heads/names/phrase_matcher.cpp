@@ -141,7 +141,9 @@ class PhraseMatcher::Pass {
   /// Takes the pieces that begin in a word, and end in its sentence.
   void read_word(std::size_t word, std::size_t sentence_end) {
     const std::u32string_view own = text_.letters_of(word);
-    const std::u32string_view rest{own.data(), text_.letters.data() + text_.ends[sentence_end - 1]};
+    const std::u32string_view rest = std::u32string_view{text_.letters}
+                                         .substr(0, text_.ends[sentence_end - 1])
+                                         .substr(text_.ends[word] - own.size());
     if (!own.empty() && own.size() < piece_letters) add_piece(hash_of_letters(own), word);
     for (std::size_t at = 0; at < own.size() && at + piece_letters <= rest.size(); ++at)
       add_piece(hash_of_letters(rest.substr(at, piece_letters)), word);
