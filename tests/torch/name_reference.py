@@ -37,8 +37,8 @@ def loss_of(notes: list[dict[str, str]], parameters: list[torch.Tensor]) -> torc
     logits = logits + torch.tensor(list(values.values())) @ of_inputs[list(values)]
     loss = torch.zeros(())
     for name, (members, has_several) in zip(start.task["fields"], start.fields, strict=True):
-        known = [f"{name}={value or '(none)'}" for value in notes[0][name].split("; ")]
-        truth = torch.tensor([float(start.labels[i] in known) for i in members])
+        known = [f"{name}={value or '(none)'}".lower() for value in notes[0][name].split("; ")]
+        truth = torch.tensor([float(start.labels[i].lower() in known) for i in members])
         if has_several:
             loss = loss + torch.nn.functional.binary_cross_entropy_with_logits(
                 logits[members], truth, pos_weight=torch.tensor(3.0), reduction="sum")
