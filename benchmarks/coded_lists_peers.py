@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Times the classifier's steps beside Opacus's, and `classify` beside scikit-learn, on one core each.
 
-Opacus trains the same head with ghost clipping, on random features of the same shapes. It is spared each label's own
-weights for its names, which ghost clipping cannot take, and the empty slots of words.
+Opacus trains the head's weights for the encoder and the selected words with ghost clipping, on random features of the
+same shape. It is spared the features of names, for which its ghost clipping takes many times as long.
 """
 
 import argparse
@@ -20,18 +20,6 @@ from sklearn.svm import LinearSVC
 from written_answers import read_rows, write_rows
 
 TIMED_STEPS = 5
-MICRO_BATCH = 500  # Its features of names fit into the processor's cache.
-
-
-class Head(torch.nn.Module):
-    def __init__(self, inputs: int, features: int, sizes: list[int]) -> None:
-        super().__init__()
-        self.linear = torch.nn.Linear(inputs, sum(sizes))
-        self.names = torch.nn.ModuleList(torch.nn.Linear(features, 1, bias=False) for _ in sizes)
-
-    def forward(self, inputs: torch.Tensor, names: list[torch.Tensor]) -> torch.Tensor:
-        of_names = [layer(own).squeeze(2) for layer, own in zip(self.names, names, strict=True)]
-        return self.linear(inputs) + torch.cat(of_names, 1)
 
 
 class FieldLoss(torch.nn.Module):
@@ -53,19 +41,15 @@ def opacus_step_seconds(adapter: Path, patients: int) -> float:
     words = sum(place > 0 for place in tensors["head.names"][-script["SLOTS"]:])
     sizes = [sum(label.startswith(f"{field}=") for label in task["labels"]) for field in FIELDS]
     width = len(tensors["head.linear"]) // sum(sizes) - 1 + words
-    features = script["FEATURES"] + len(script["CONTEXT"]) + script["PHRASE_FEATURES"]
     inputs, targets = torch.randn(patients, width), torch.zeros(patients, len(sizes), dtype=torch.long)
-    names = [torch.rand(patients, size, features) for size in sizes]
-    head = Head(width, features, sizes)
+    head = torch.nn.Linear(width, sum(sizes))
     model, optimizer, loss, _ = PrivacyEngine().make_private(
         module=head, optimizer=torch.optim.SGD(head.parameters(), lr=1, momentum=0.8), criterion=FieldLoss(sizes),
         data_loader=torch.utils.data.DataLoader(torch.utils.data.TensorDataset(inputs), batch_size=patients),
         noise_multiplier=4, max_grad_norm=1, poisson_sampling=False, grad_sample_mode="ghost")
     began = time.process_time()
-    for first in list(range(0, patients, MICRO_BATCH)) * TIMED_STEPS:
-        own = slice(first, first + MICRO_BATCH)
-        optimizer.signal_skip_step(do_skip=first + MICRO_BATCH < patients)
-        loss(model(inputs[own], [field[own] for field in names]), targets[own]).backward()
+    for _ in range(TIMED_STEPS):
+        loss(model(inputs), targets).backward()
         optimizer.step()
         optimizer.zero_grad()
     return (time.process_time() - began) / TIMED_STEPS
