@@ -40,8 +40,9 @@ class RunsTest(StudyTest):
         self.set_up()
         aggregator = self.aggregator()
         self.train(aggregator)
+        # The noise may hide either of the two losses, and the last sentence depends on which.
         self.assertRegex(aggregator.ends(), r"(?s)loss before training.*loss after round 2: [^\n]* at 3 hospitals"
-                                            r".*(loss went from|noise hides the joint score)")
+                                            r".*(loss went from|adapter's loss is|noise hides the joint score)")
         self.assertEqual(len(list(self.folder.rglob("adapter/result.html"))), 4)
         announced = self.at("centre", "study", "update", "--run", "outside", "--hospital", "lakeview",
                             "--set", "evaluation.only=true", "--set", "evaluation.split=all")
