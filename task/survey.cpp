@@ -35,12 +35,6 @@ bool is_listed_before(const std::string& a, const std::string& b) {
   return rank(a) < rank(b);
 }
 
-NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& task) {
-  notes::Note note;
-  note.annotate({.labels = cell});
-  return labels_of(note, task);
-}
-
 bool is_rare(const ValueTally& tally) { return tally.notes > 0 && tally.is_rare(); }
 
 std::string tally_table(const char* noun, const TaskConfig& task,

@@ -14,6 +14,7 @@
 #include "hippocrypt/result.hpp"
 #include "task/code_list.hpp"
 #include "task/config/annotated.hpp"
+#include "task/example.hpp"
 #include "task/notes/note_file.hpp"
 
 namespace hippocrypt::task {
@@ -33,6 +34,9 @@ struct ValueTally {
 /// Returns words such as "'a', 'b' or 'c'", and of a long list its beginning and its length.
 std::string quoted_values(std::vector<std::string> values);
 
+/// Returns which of the task's labels a cell has.
+NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& task);
+
 struct TaskProposal {
   TaskConfig task;
   std::string remark = {};  ///< a sentence on annotations that the task does not use
@@ -50,11 +54,13 @@ class TaskSurvey {
   void add(const notes::NoteFile& file, bool counts_quotes = true);
 
   /// Follows the last add(). A list then gives labels to the field with its name, or else to any
-  /// in which most notes have one of its values. They are codes or names, as the `earlier_labels`
-  /// of a start or else the notes have them. `column` is that of a task without named fields.
+  /// in which most patients have one of its values. They are codes or names, as the
+  /// `earlier_labels` of a start or else the notes have them. `column` is that of a task without
+  /// named fields.
   void take_lists(std::vector<CodeList> lists, const std::string& column,
                   std::vector<std::string> earlier_labels);
-  /// Returns whether all of the task's labels come from those lists, and so none from the notes.
+  /// Returns whether all of the task's labels come from those lists, and no single patient could
+  /// have changed which lists apply or how they are spelled.
   bool lists_all_labels(const TaskConfig& task) const;
 
   /// Completes what the user has `given`: type, kinds, labels, multi_label and template.
@@ -107,7 +113,12 @@ class TaskSurvey {
   /// Chooses the lists of a survey with one field, and spells its notes' labels as they do.
   void apply_lists(std::span<const CodeList> lists, const std::string& field,
                    std::span<const std::string> earlier_values, bool is_named_field);
-  std::size_t notes_within(const TaskConfig& listed) const;
+  /// These two decide by the majority of patients, and record if that is narrow.
+  bool fits_notes(const CodeList& list);
+  TaskConfig spelled_task(std::span<const CodeList> lists,
+                          std::span<const std::string> earlier_values);
+  /// Counts the patients with one of these labels, or with any if the task has none.
+  std::size_t patients_within(const TaskConfig& listed) const;
   std::vector<std::string> as_listed(const std::vector<std::string>& cell) const;
   bool is_listed(const std::string& value) const {
     return std::ranges::contains(listed_.labels, value);
@@ -136,6 +147,8 @@ class TaskSurvey {
                                     AnnotatedValues annotated) const;
   /// Counts the notes that have several of the task's labels.
   ValueTally with_several(const TaskConfig& task) const;
+  /// Returns whether those notes are so many that a field takes several values.
+  bool often_has_several(const TaskConfig& task) const;
 
   std::size_t notes_ = 0, patients_ = 0, labelled_notes_ = 0;
   std::vector<std::size_t> first_patients_{0};  ///< of each file, and then their number
@@ -150,6 +163,7 @@ class TaskSurvey {
   std::vector<CodeList> lists_;
   std::vector<std::string> earlier_labels_;
   TaskConfig listed_;  ///< Its labels are the values of the lists that apply.
+  bool is_listing_clear_ = true;
   ValueTally prompts_;
   /// What all prompts begin and end with; nothing before the first prompt.
   std::optional<std::string> beginning_, ending_;

@@ -67,12 +67,21 @@ TaskSurvey TaskSurvey::of_field(const std::string& name) const {
   return own;
 }
 
+bool TaskSurvey::often_has_several(const TaskConfig& task) const {
+  // A few patients with two tumours do not make the site a list of codes.
+  return 5 * with_several(task).notes > labelled_notes_;
+}
+
+NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& task) {
+  notes::Note note;
+  note.annotate({.labels = cell});
+  return labels_of(note, task);
+}
+
 Status TaskSurvey::list_fields(TaskConfig& task) const {
   return change_fields(task, [this](const std::string& field, TaskConfig& own) {
     const TaskSurvey survey = of_field(field);
-    // A few patients with two tumours do not make the site a list of codes.
-    const bool has_lists =
-        own.multi_label || 5 * survey.with_several(own).notes > survey.labelled_notes_;
+    const bool has_lists = own.multi_label || survey.often_has_several(own);
     Status listed = survey.list_labels(own, true);
     own.multi_label = has_lists;
     return listed;
@@ -100,9 +109,8 @@ TaskSummary TaskSurvey::field_summary(const TaskConfig& task) const {
     TaskConfig own = task_of_values(task, field);
     const bool learns_none = std::erase(own.labels, no_value) > 0;
     std::size_t known = 0, outside = 0;
-    for (notes::Note note; const auto& [cell, tally] : survey.labels_) {
-      note.annotate({.labels = cell});
-      const NoteLabels labels = labels_of(note, own);
+    for (const auto& [cell, tally] : survey.labels_) {
+      const NoteLabels labels = labels_in(cell, own);
       known += labels.is_usable || (learns_none && cell.empty()) ? tally.notes : 0;
       outside += labels.outside * tally.notes;
     }
