@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "hippocrypt/check.hpp"
@@ -23,8 +24,46 @@ constexpr std::size_t most_tabled_labels = 128, counted_slices = 4;
 constexpr std::size_t most_labels_with_words = 8000;
 /// A higher rate mostly makes up for hospitals that have fewer patients than they declare.
 constexpr double most_slowed_rate = 120;
-/// A weight of so many times the noise is halved.
-constexpr double halved_deviations = 3;
+/// With counted words, the weights that many patients inform learn at no higher rates than these.
+constexpr double most_shared_rate = 0.8, most_field_rate = 4, most_own_rate = 30,
+                 most_bias_rate = 5;
+constexpr float counted_word_scale = 2, largest_rarity = 8;
+/// A word's weight of so many times the noise is halved. That is also so for a neighbour's weight
+/// of the second number times the noise on words, which is larger than its own.
+constexpr double halved_deviations = 3, halved_neighbour_deviations = 0.5;
+
+void shrink(std::span<float> weights, double halved) {
+  for (float& weight : weights) {
+    const double square = double{weight} * double{weight};
+    weight *= static_cast<float>(square / (square + halved * halved));
+  }
+}
+
+/// Clears the weights of empty slots, and returns their standard deviation.
+double take_noise_of_empty_slots(const NameLayout& layout, std::span<float> values) {
+  double squares = 0, count = 0;
+  for (std::size_t slot = 0; slot < layout.slots; ++slot) {
+    if (layout.bucket_in(values, slot)) continue;
+    for (float& weight : layout.slot_weights(values, slot)) {
+      squares += double{weight} * double{weight};
+      weight = 0;
+    }
+    count += static_cast<double>(layout.labels);
+  }
+  return squares == 0 ? 0 : std::sqrt(squares / count);
+}
+
+void take_over_neighbours(const NameLayout& from, std::span<float> start, const NameLayout& to,
+                          std::span<float> values) {
+  if (from.neighbours == 0 || to.neighbours == 0) return;
+  for (const auto& [old_place, field] : std::views::enumerate(from.fields)) {
+    const auto same = std::ranges::find(to.fields, field.name, &LabelField::name);
+    if (same == to.fields.end()) continue;
+    const auto place = static_cast<std::size_t>(same - to.fields.begin());
+    std::ranges::copy(from.neighbour_weights(start, static_cast<std::size_t>(old_place)),
+                      to.neighbour_weights(values, place).begin());
+  }
+}
 
 }  // namespace
 
@@ -50,11 +89,11 @@ NameScales name_scales(const TaskConfig& task, double rate) {
     return std::min(scale,
                     static_cast<float>(std::sqrt(largest_rate / std::min(rate, most_slowed_rate))));
   };
-  return {.shared = slowed(few.shared, 0.8),
-          .of_field = slowed(few.of_field, 4),
-          .own = slowed(few.own, 30),
-          .bias = slowed(few.bias, 5),
-          .word_input = 2};
+  return {.shared = slowed(few.shared, most_shared_rate),
+          .of_field = slowed(few.of_field, most_field_rate),
+          .own = slowed(few.own, most_own_rate),
+          .bias = slowed(few.bias, most_bias_rate),
+          .word_input = counted_word_scale};
 }
 
 NameLayout::NameLayout(const TaskConfig& task) {
@@ -66,6 +105,10 @@ NameLayout::NameLayout(const TaskConfig& task) {
   label_inputs = labels > most_labels_with_inputs ? 0 : labels;
   table_columns = counts_words(task) ? counted_slices : labels;
   if (task.selected_words && may_select_words(task)) slots = selections * word_slices * slice_slots;
+  if (slots > 0 && counts_words(task)) {
+    neighbours = fields.size() * field_neighbours;
+    rarities = slots;
+  }
 }
 
 std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values,
@@ -74,6 +117,16 @@ std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values
   if (!(place >= 0 && place < slice_buckets)) return {};
   return static_cast<std::uint16_t>(static_cast<std::size_t>(place) * word_slices +
                                     slot / slice_slots % word_slices);
+}
+
+float NameLayout::rarity_in(std::span<const float> values, std::size_t slot) const {
+  if (rarities == 0) return 1;
+  const float rarity = values[weights() + slots + slot];
+  return rarity > 0 ? std::min(rarity, largest_rarity) : 0;
+}
+
+void NameLayout::set_rarity(std::span<float> values, std::size_t slot, float rarity) const {
+  if (rarities > 0) values[weights() + slots + slot] = rarity;
 }
 
 void NameLayout::move(std::span<const float> step, const NameScales& scales,
@@ -90,6 +143,8 @@ void NameLayout::move(std::span<const float> step, const NameScales& scales,
       values[at + features] += scales.bias * own[at + features];
     }
   }
+  for (std::size_t at = first_neighbour_weight(); at < first_input_weight(); ++at)
+    values[at] += scales.neighbour * own[at];
   const std::size_t first_word = first_input_weight() + label_inputs * labels;
   for (std::size_t at = first_input_weight(); at < weights(); ++at)
     values[at] += (at < first_word ? scales.label_input : scales.word_input) * own[at];
@@ -112,24 +167,14 @@ void initialize_name_values(const TaskConfig& task, std::span<float> values) {
 void remove_word_noise(const TaskConfig& task, std::span<float> values) {
   if (!task.reads_phrases()) return;
   const NameLayout layout{task};
-  double squares = 0, count = 0;
+  const double noise = take_noise_of_empty_slots(layout, values);
+  if (noise == 0) return;
   for (std::size_t slot = 0; slot < layout.slots; ++slot) {
-    if (layout.bucket_in(values, slot)) continue;
-    for (float& weight : layout.slot_weights(values, slot)) {
-      squares += double{weight} * double{weight};
-      weight = 0;
-    }
-    count += static_cast<double>(layout.labels);
+    if (layout.bucket_in(values, slot))
+      shrink(layout.slot_weights(values, slot), halved_deviations * noise);
   }
-  if (squares == 0) return;
-  const double halved_square = halved_deviations * halved_deviations * squares / count;
-  for (std::size_t slot = 0; slot < layout.slots; ++slot) {
-    if (!layout.bucket_in(values, slot)) continue;
-    for (float& weight : layout.slot_weights(values, slot)) {
-      const double square = double{weight} * double{weight};
-      weight *= static_cast<float>(square / (square + halved_square));
-    }
-  }
+  shrink(values.subspan(layout.first_neighbour_weight(), layout.neighbours),
+         halved_neighbour_deviations * noise);
 }
 
 void take_over_name_values(const TaskConfig& of_start, std::span<const float> stored,
@@ -150,7 +195,9 @@ void take_over_name_values(const TaskConfig& of_start, std::span<const float> st
   for (std::size_t slot = 0; slot < std::min(from.slots, to.slots); ++slot) {
     inputs.emplace_back(from.label_inputs + slot, to.label_inputs + slot);
     values[to.weights() + slot] = start[from.weights() + slot];
+    to.set_rarity(values, slot, from.rarity_in(start, slot));
   }
+  take_over_neighbours(from, start, to, values);
   for (const auto& [old_label, label] : labels) {
     std::ranges::copy(std::span{start}.subspan(old_label * to.label_weights, to.label_weights),
                       &values[label * to.label_weights]);

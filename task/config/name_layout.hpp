@@ -1,10 +1,12 @@
 #pragma once
 // The values that a head with name features has beside its linear ones, in this order:
 // - for each label, a weight for each of its name features and a bias;
+// - with counted words, for each field, the weights of the neighbours of a label's best phrase;
 // - for each input, a weight for each label. The inputs are:
 //   - the labels' summed matches,
 //   - and then the slots of selected words;
 // - for each slot, 1 + the place of its bucket within its slice, or 0 if it is empty;
+// - with counted words, the rarity of each slot's word;
 // - scratch, which is not stored: the table from which the words of a slice are selected.
 // A gradient begins with the weights that all labels share, and those that a field shares. A step
 // adds these to each label's own.
@@ -51,6 +53,10 @@ inline std::size_t name_features(const TaskConfig& task) {
 /// Words are hashed into buckets. Bucket b is in the slice b % word_slices.
 inline constexpr std::size_t word_buckets = 1 << 16, word_slices = 16;
 inline constexpr std::size_t slice_buckets = word_buckets / word_slices, slice_slots = 64;
+/// The neighbours of a phrase are its first word, and the two words on each side. Each of these
+/// places hashes its word into buckets of its own.
+inline constexpr std::size_t neighbour_places = 5, neighbour_buckets = 512;
+inline constexpr std::size_t field_neighbours = neighbour_places * neighbour_buckets;
 /// With more labels, the noise on a weight for each pair would outweigh what it learns.
 inline constexpr std::size_t most_labels_with_inputs = 256;
 
@@ -65,7 +71,7 @@ std::uint32_t word_selection_rounds(const TaskConfig& task);
 /// These factors of features in a gradient decide how fast each kind of weight learns.
 struct NameScales {
   float shared = 0.3F, of_field = 0.8F, own = 0.8F, bias = 0.67F;
-  float label_input = 0.6F, word_input = 1.9F;
+  float label_input = 0.6F, word_input = 1.9F, neighbour = 0.6F;
 };
 
 /// Returns the scales of a run with this learning rate.
@@ -81,10 +87,12 @@ struct NameLayout {
   /// else several slices whose words it counts.
   std::size_t table_columns = 0;
   std::size_t features = 0, label_weights = 0;  ///< of each label; the last weight is its bias
+  std::size_t neighbours = 0, rarities = 0;     ///< Only a head with counted words has any.
 
-  std::size_t first_input_weight() const { return labels * label_weights; }
+  std::size_t first_neighbour_weight() const { return labels * label_weights; }
+  std::size_t first_input_weight() const { return first_neighbour_weight() + neighbours; }
   std::size_t weights() const { return first_input_weight() + (label_inputs + slots) * labels; }
-  std::size_t stored() const { return weights() + slots; }
+  std::size_t stored() const { return weights() + slots + rarities; }
   std::size_t shared_gradients() const {
     return labels > 0 ? (1 + fields.size()) * label_weights : 0;
   }
@@ -96,6 +104,13 @@ struct NameLayout {
 
   /// Takes any values, also those of a dishonest party.
   std::optional<std::uint16_t> bucket_in(std::span<const float> values, std::size_t slot) const;
+  /// Returns the factor of a slot's word among a case's words, which is finite for any values.
+  float rarity_in(std::span<const float> values, std::size_t slot) const;
+  /// Does nothing if the head has no rarities.
+  void set_rarity(std::span<float> values, std::size_t slot, float rarity) const;
+  std::span<float> neighbour_weights(std::span<float> values, std::size_t field) const {
+    return values.subspan(first_neighbour_weight() + field * field_neighbours, field_neighbours);
+  }
   std::span<float> slot_weights(std::span<float> values, std::size_t slot) const {
     return values.subspan(first_input_weight() + (label_inputs + slot) * labels, labels);
   }
@@ -106,9 +121,9 @@ struct NameLayout {
 /// Writes the weights of an untrained head, which answers by the names alone.
 void initialize_name_values(const TaskConfig& task, std::span<float> values);
 
-/// Shrinks the weights of words that hardly exceed their noise, and clears those of empty slots,
-/// which are noise alone and tell its size. A head answers with these values. The first two
-/// versions of the rules, and a second call, change nothing.
+/// Shrinks the weights of words and neighbours that hardly exceed their noise, and clears those of
+/// empty slots, which are noise alone and tell its size. A head answers with these values. The
+/// first two versions of the rules, and a second call, change nothing.
 void remove_word_noise(const TaskConfig& task, std::span<float> values);
 
 /// Copies what a start has learned about the labels that both tasks have.

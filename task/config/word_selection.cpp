@@ -19,6 +19,8 @@ constexpr double least_deviations = 1.5;
 constexpr double name_word_bonus = 2;
 /// A counted word needs more than one patient, and more than noise gives to nearly any bucket.
 constexpr double least_count = 1, least_count_deviations = 3.7;
+/// A word's rarity is log(1 + the first share / its share of the count). It is 1 at the second.
+constexpr double common_count_share = 1.0 / 6, usual_count_share = 1.0 / 80;
 
 /// Estimates the labels' frequencies, as a vector of length 1, from the words that stand out.
 std::vector<double> label_profile(const MatrixT<double>& sums, double deviation) {
@@ -53,10 +55,11 @@ double word_score(std::span<const double> cells, std::span<const double> profile
   return std::sqrt(squares);
 }
 
-/// Gives the best words that have no slot yet the slice's first empty ones.
-void fill_slots(const NameLayout& layout, std::size_t slice, std::vector<double> scores,
-                std::size_t most_words, std::span<float> values) {
-  std::vector<std::size_t> empty;
+/// Gives the best words that have no slot yet the slice's first empty ones, and returns those.
+std::vector<std::size_t> fill_slots(const NameLayout& layout, std::size_t slice,
+                                    std::vector<double> scores, std::size_t most_words,
+                                    std::span<float> values) {
+  std::vector<std::size_t> empty, filled;
   for (std::size_t slot = 0; slot < layout.slots; ++slot) {
     if (slot / slice_slots % word_slices != slice) continue;
     if (const auto bucket = layout.bucket_in(values, slot)) {
@@ -72,7 +75,16 @@ void fill_slots(const NameLayout& layout, std::size_t slice, std::vector<double>
     values[layout.weights() + slot] = static_cast<float>(1 + (best - scores.begin()));
     // While the slot was empty, its weights got only noise.
     std::ranges::fill(layout.slot_weights(values, slot), 0.0F);
+    filled.push_back(slot);
   }
+  return filled;
+}
+
+/// Weighs a word like an inverse document frequency, so that common words leave the clipping norm
+/// to those that tell labels apart.
+float rarity_of(double count, double patients) {
+  return static_cast<float>(std::log1p(common_count_share * patients / count) /
+                            std::log1p(common_count_share / usual_count_share));
 }
 
 /// Scores the words of the slice in a column by how far their count exceeds the noise.
@@ -121,8 +133,12 @@ void select_words(const TaskConfig& task, std::size_t round, TableNoise noise,
   // Without noise, rare words are learned too. The last slot stays empty, to measure later noise.
   const std::size_t most_words = noise.deviation > 0 ? slice_slots : layout.slots / word_slices - 1;
   for (std::size_t column = 0; column < sums.cols(); ++column) {
-    fill_slots(layout, round * sums.cols() + column, scores_by_count(sums, column, noise.deviation),
-               most_words, values);
+    const std::size_t slice = round * sums.cols() + column;
+    const std::vector<double> scores = scores_by_count(sums, column, noise.deviation);
+    for (const std::size_t slot : fill_slots(layout, slice, scores, most_words, values)) {
+      const double count = sums(layout.bucket_in(values, slot).value_or(0) / word_slices, column);
+      layout.set_rarity(values, slot, rarity_of(count, noise.patients));
+    }
   }
 }
 

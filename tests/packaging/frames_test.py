@@ -89,6 +89,13 @@ class Frames(ModuleScratch):
         with self.assertRaisesRegex(HippocryptError, "did you mean '--threshold'"):
             hippocrypt.extract(notes, model=model, treshold=0.5)
 
+    def test_a_frame_may_be_the_list_of_codes(self) -> None:
+        codes = self.pandas.DataFrame({"code": [1, 2, 3], "name": ["Fieber", "Husten", "Schnupfen"]})
+        run = hippocrypt.train(notes=self.notes.assign(label=[1, 2] * 50), names=codes, effort="quick", epsilon=8,
+                               patients=100, hospital="north", on_round=None)
+        (row,) = hippocrypt.classify(self.notes.iloc[:1].assign(text="Schnupfen."), adapter=run)
+        self.assertEqual((row["label"], row["name"]), ("3", "Schnupfen"))
+
     def test_the_same_patients_never_get_a_fresh_budget(self) -> None:
         with self.assertWarnsRegex(HippocryptWarning, "toy"):
             first = self.train(self.notes).budget()[0].epsilon

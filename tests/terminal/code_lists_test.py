@@ -13,7 +13,7 @@ from program import SOURCE, ProgramTest
 
 HARMS = {"59": "laceration", "51": "burn, thermal", "53": "bruise", "70": "insect sting"}
 PARTS = {"77": "eye", "35": "knee", "94": "ear", "80": "upper arm"}
-PRIVATE = ("--effort=quick", "--epsilon=8", "--patients=200")
+PRIVATE = ("--effort=quick", "--epsilon=8", "--patients=300")
 SAMPLE = SOURCE / "tests/terminal/adapter_phrases"  # record 11
 
 
@@ -74,6 +74,17 @@ class CodeLists(ProgramTest):
         self.assertNotIn("Rex", (self.folder / "study.toml").read_text())
         self.assertIn("harm=bruise", self.labels())
 
+    def test_one_patient_cannot_decide_how_the_public_labels_are_spelled(self) -> None:
+        coded = [row | {"patient_id": f"c{i}"} for i, row in enumerate(visits(100, as_codes=True))]
+        for named, label in ((20, "harm=59"), (180, "harm=laceration")):
+            self.init(visits(named) + coded, *PRIVATE, "--hospital=a")
+            self.assertEqual(self.labels()[0], label)
+        for named in (99, 101):
+            write_rows(self.folder / "visits.csv", visits(named) + coded)
+            self.assertIn("--accept-found", self.refusal(
+                "init", "--notes=visits.csv", "--label=harm,body_part", "--names=list.csv", *PRIVATE,
+                "--hospital=a", "-o", "narrow.toml"))
+
     def test_notes_may_have_the_codes_or_the_names(self) -> None:
         self.init(visits(60, as_codes=True), "--effort=quick", "--internal", "--rounds=4")
         self.assertEqual(self.labels()[:4], [f"harm={code}" for code in HARMS])
@@ -126,6 +137,26 @@ class CodeLists(ProgramTest):
         self.succeed("train", "study.toml")
         for row, later in zip(rows, self.rows(*texts, model="--run=next"), strict=True):
             self.assertAlmostEqual(row["confidence"], later["confidence"], 4)
+
+    def test_hospitals_learn_which_of_two_names_counts_from_the_words_beside_them(self) -> None:
+        def fall(cause: int, ground: int, is_reversed: bool) -> str:
+            parts = [f"Fell off {product(cause)} today.", f"Lay on {product(ground)} today."]
+            return " ".join([*(parts[::-1] if is_reversed else parts), "Seen at 10 by the nurse of the ward."])
+
+        write_rows(self.folder / "list.csv", [{"code": str(i), "name": product(i)} for i in range(140)])
+        pairs = [random.Random(i).sample(range(120), 2) for i in range(400)]
+        notes = [{"patient_id": f"p{i}", "hospital": "abc"[i % 3], "text": fall(*pair, i % 2 == 0),
+                  "product": str(pair[0])} for i, pair in enumerate(pairs)]
+        self.init(notes, "--effort=quick", "--practice", "--epsilon=30", "--patients=140", "--rounds=16",
+                  "--hospitals=3", "--partition-by=hospital", "--set=privacy.noise=shared", label="product")
+        self.succeed("simulate", "study.toml")
+        # No patient has any of these values.
+        asked = [(120 + i, 130 + i, is_reversed) for i in range(10) for is_reversed in (False, True)]
+        rows = self.rows(*(fall(*one) for one in asked))
+        self.assertEqual([row["label"] for row in rows], [str(cause) for cause, _, _ in asked])
+        twin = runpy.run_path(str(self.folder / "runs/study/adapter/labels.py"))["Classifier"]()
+        for row, one in zip(rows, asked, strict=True):
+            self.assertAlmostEqual(twin.classify(fall(*one))[row["label"]], row["confidence"], 4)
 
     def test_init_says_when_answers_are_codes(self) -> None:
         write_rows(self.folder / "visits.csv", [row | {"advice": product(i)} for i, row in enumerate(visits(60))])

@@ -11,13 +11,27 @@
 namespace hippocrypt::task {
 namespace {
 
-/// Selected words have the value 1 / sqrt(their number + this), so that few words weigh less.
+/// A selected word has the value rarity / sqrt(the sum of all squared rarities + this), so that few
+/// words weigh less.
 constexpr float word_count_offset = 10;
 
 void add_multiple(float factor, const float* values, std::span<float> sum) {
   with_wide_vectors(sum.size(), [&] {
     for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += factor * values[i];
   });
+}
+
+/// Calls `take` with the label, the place among all fields' neighbours and the value of each
+/// neighbour of a label's best phrase.
+template <class Take>
+void for_each_neighbour(const NameLayout& names, const NameMatches& matches, const Take& take) {
+  if (names.neighbours == 0) return;
+  for (std::size_t field = 0; const NameMatches::OfLabel& own : matches.labels) {
+    if (own.features[best_phrase] == 0) continue;
+    while (own.label >= names.fields[field].first + names.fields[field].size) ++field;
+    for (const std::uint16_t neighbour : own.neighbours)
+      take(own.label, field * field_neighbours + neighbour, own[best_phrase]);
+  }
 }
 
 void sort_inputs(std::vector<SparseInput>& inputs) {
@@ -40,13 +54,17 @@ NameHead::NameHead(const TaskConfig& task, std::span<const float> values, double
   for (std::size_t slot = 0; slot < names_.slots; ++slot) {
     if (const auto bucket = names_.bucket_in(values, slot))
       slot_of_bucket_[*bucket] = static_cast<std::uint16_t>(slot);
+    rarity_of_slot_.push_back(names_.rarity_in(values, slot));
   }
 }
 
 float NameHead::word_value(const NameMatches& matches) const {
-  const auto count = std::ranges::count_if(
-      matches.buckets, [this](std::uint16_t bucket) { return slot_of_bucket_[bucket] != no_slot; });
-  return 1 / std::sqrt(static_cast<float>(count) + word_count_offset);
+  float squares = word_count_offset;
+  for (const std::uint16_t bucket : matches.buckets) {
+    if (const std::uint16_t slot = slot_of_bucket_[bucket]; slot != no_slot)
+      squares += rarity_of_slot_[slot] * rarity_of_slot_[slot];
+  }
+  return 1 / std::sqrt(squares);
 }
 
 void NameHead::add_inputs(const NameMatches& matches, std::size_t row,
@@ -61,7 +79,7 @@ void NameHead::add_inputs(const NameMatches& matches, std::size_t row,
   const float value = word_value(matches);
   for (const std::uint16_t bucket : matches.buckets) {
     if (const std::uint16_t slot = slot_of_bucket_[bucket]; slot != no_slot)
-      add(names_.label_inputs + slot, value);
+      add(names_.label_inputs + slot, value * rarity_of_slot_[slot]);
   }
 }
 
@@ -81,6 +99,9 @@ void NameHead::add_logits(const NameMatches& matches, std::span<float> logits) c
     }
     logits[label] += sum;
   }
+  for_each_neighbour(names_, matches, [&](std::size_t label, std::size_t place, float value) {
+    logits[label] += value * weights_[names_.first_neighbour_weight() + place];
+  });
   std::vector<SparseInput> inputs;
   add_inputs(matches, 0, inputs);
   for (const SparseInput& input : inputs) add_input(input.index, input.value, logits);
@@ -140,8 +161,30 @@ void NameHead::add_own_gradients(const HeadRows& rows, FactoredGradient& gradien
   }
 }
 
+void NameHead::add_neighbour_gradients(const HeadRows& rows, FactoredGradient& gradient) const {
+  std::vector<std::pair<std::size_t, float>> terms;
+  for (std::size_t row = 0; row < rows.matches.size(); ++row) {
+    if (rows.matches[row] == nullptr) continue;
+    const auto add = [&](std::size_t label, std::size_t place, float value) {
+      terms.emplace_back(place, scales_.neighbour * value * gradient.errors(row, label));
+    };
+    for_each_neighbour(names_, *rows.matches[row], add);
+  }
+  std::ranges::sort(terms, {}, &std::pair<std::size_t, float>::first);
+  const std::size_t first = gradient.errors.cols() * gradient.features.cols() +
+                            names_.shared_gradients() + names_.first_neighbour_weight();
+  for (const auto& [place, term] : terms) {
+    if (gradient.places.back() != first + place) {
+      gradient.places.push_back(static_cast<std::uint32_t>(first + place));
+      gradient.values.push_back(0);
+    }
+    gradient.values.back() += term;
+  }
+}
+
 void NameHead::extend_gradient(const HeadRows& rows, FactoredGradient& gradient) const {
   add_own_gradients(rows, gradient);
+  add_neighbour_gradients(rows, gradient);
   for (std::size_t row = 0; row < rows.matches.size(); ++row) {
     if (rows.matches[row] != nullptr) add_inputs(*rows.matches[row], row, gradient.inputs);
   }
@@ -222,7 +265,7 @@ void NameHead::score_sentences(
     }
     for (std::span<const SentenceFeatures>& rest : found) {
       for (; !rest.empty() && rest.front().sentence == s; rest = rest.subspan(1)) {
-        const auto& [sentence, label, features] = rest.front();
+        const auto& [sentence, label, features, phrase] = rest.front();
         for (std::size_t k = word_features; k < names_.features; ++k)
           logits[label] +=
               weights_[label * names_.label_weights + k] * static_cast<float>(features[k]);
@@ -233,7 +276,7 @@ void NameHead::score_sentences(
       const std::uint16_t slot = slot_of_bucket_[bucket_of(hash)];
       if (slot == no_slot || std::exchange(last_sentence[slot], s) == s) continue;
       if (!is_number_word(hash) && std::ranges::binary_search(of_case.buckets, bucket_of(hash)))
-        add_input(names_.label_inputs + slot, of_word, logits);
+        add_input(names_.label_inputs + slot, of_word * rarity_of_slot_[slot], logits);
     }
     take(note.words.sentences[s].text, logits);
   }

@@ -47,12 +47,13 @@ class NameHead final : public CaseHead {
                   std::vector<SparseInput>& inputs) const;
   void add_input(std::size_t index, float value, std::span<float> logits) const;
   void add_own_gradients(const HeadRows& rows, FactoredGradient& gradient) const;
+  void add_neighbour_gradients(const HeadRows& rows, FactoredGradient& gradient) const;
   FactoredGradient word_counts(const HeadRows& rows, std::size_t round, float length) const;
 
   NameLayout names_;
   NameScales scales_;
   bool reads_states_, counts_words_;
-  std::vector<float> weights_;
+  std::vector<float> weights_, rarity_of_slot_;
   std::vector<std::uint16_t> slot_of_bucket_;
 };
 

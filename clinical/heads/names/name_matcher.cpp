@@ -160,8 +160,10 @@ class NameMatcher::Pass {
         own[k] = std::min(1.0, own[k] + value.features[k]);
     }
     for (const SentenceFeatures& phrase : out_.phrases) {
-      auto& own = features_of(phrase.label);
-      for (std::size_t k = context_features; k < own.size(); ++k) raise(own[k], phrase.features[k]);
+      SentenceFeatures& own = sums_of(phrase.label);
+      own.offer_phrase(phrase.features[best_phrase], phrase.phrase);
+      for (std::size_t k = context_features; k < most_name_features; ++k)
+        raise(own.features[k], phrase.features[k]);
     }
     store();
   }
@@ -172,7 +174,9 @@ class NameMatcher::Pass {
   };
   using Features = std::array<double, most_name_features>;
 
-  Features& features_of(std::size_t label) {
+  Features& features_of(std::size_t label) { return sums_of(label).features; }
+
+  SentenceFeatures& sums_of(std::size_t label) {
     std::size_t& end = features_end_[label];
     if (end == 0) {
       features_.emplace_back();
@@ -188,8 +192,10 @@ class NameMatcher::Pass {
       if (features_end_[label] == 0) continue;
       Features& own = features_of(label);
       own[all_sentences] = damped_sum(own[all_sentences]);
-      std::ranges::transform(own, matches.labels.emplace_back(label).features.begin(),
-                             stored_feature);
+      NameMatches::OfLabel& stored = matches.labels.emplace_back(label);
+      std::ranges::transform(own, stored.features.begin(), stored_feature);
+      if (own[best_phrase] > 0)
+        stored.neighbours = neighbours_of(sums_of(label).phrase, out_.words);
     }
     for (std::size_t at = 0; at < buckets_.size(); ++at) {
       for (std::uint64_t bits = buckets_[at]; bits != 0; bits &= bits - 1) {
@@ -228,8 +234,8 @@ class NameMatcher::Pass {
   std::vector<NameShares> names_;
   std::vector<std::uint32_t> touched_;  ///< the names of which this sentence has a word
   std::vector<std::size_t> last_sentence_, match_of_label_;
-  std::vector<Features> features_;         ///< of the labels that have any
-  std::vector<std::size_t> features_end_;  ///< It has 1 + each label's place in these, or 0.
+  std::vector<SentenceFeatures> features_;  ///< of the labels that have any
+  std::vector<std::size_t> features_end_;   ///< It has 1 + each label's place in these, or 0.
   std::array<std::uint64_t, word_buckets / 64> buckets_ = {};
 };
 

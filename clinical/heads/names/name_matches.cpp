@@ -17,6 +17,12 @@ NameMatches::OfLabel NameMatches::of(std::size_t label) const {
   return found != labels.end() && found->label == label ? *found : OfLabel{};
 }
 
+void SentenceFeatures::offer_phrase(double feature, WordRun other) {
+  if (std::pair{stored_feature(feature), other} >
+      std::pair{stored_feature(features[best_phrase]), phrase})
+    phrase = other;
+}
+
 std::uint8_t stored_feature(double value) {
   if (value == 0) return 0;  // Nearly all features are, and a division is slow.
   return static_cast<std::uint8_t>(std::min(255.0, value / double{NameMatches::unit} + 0.5));
@@ -36,6 +42,7 @@ NameMatches matches_of_case(const TaskConfig& task, std::span<const NameMatches*
       if (!is_related) own.features[in_note] = own.features[all_sentences] = 0;
       auto& [most, squares] = labels[own.label];
       most.label = own.label;
+      if (own.features[best_phrase] >= most.features[best_phrase]) most.neighbours = own.neighbours;
       squares += std::expm1(double{own[all_sentences]} / sum_damping);
       std::ranges::transform(most.features, own.features, most.features.begin(), std::ranges::max);
     }

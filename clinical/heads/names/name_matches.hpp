@@ -16,6 +16,8 @@ struct NameMatches {
   struct OfLabel {
     std::uint32_t label = 0;
     std::array<std::uint8_t, most_name_features> features = {};
+    /// If it has a phrase, these are the places of its neighbours among a field's weights.
+    std::array<std::uint16_t, neighbour_places> neighbours = {};
 
     float operator[](std::size_t feature) const {
       return unit * static_cast<float>(features[feature]);
@@ -29,10 +31,22 @@ struct NameMatches {
   OfLabel of(std::size_t label) const;
 };
 
+/// Holds the places of neighbouring words in a text.
+struct WordRun {
+  std::size_t last = 0, first = 0;
+
+  auto operator<=>(const WordRun&) const = default;
+};
+
 /// Holds what one sentence has of a label.
 struct SentenceFeatures {
   std::size_t sentence = 0, label = 0;
   std::array<double, most_name_features> features = {};
+  WordRun phrase = {};  ///< where its best phrase stands
+
+  /// Moves `phrase` to another one that is better, or as good and later. Its feature must not have
+  /// been raised yet.
+  void offer_phrase(double feature, WordRun other);
 };
 
 std::uint8_t stored_feature(double value);

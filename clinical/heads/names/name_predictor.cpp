@@ -37,6 +37,9 @@ namespace {
 /// A sentence stands out if it adds so much to a label's logit, beyond the mean of its rivals.
 constexpr float least_evidence = 2;
 constexpr std::size_t explained_rivals = 3;
+/// The large steps of a head with counted words make it too sure of its best value. Dividing its
+/// logits by this calibrates it on development splits, from epsilon 1 to training without noise.
+constexpr float counted_words_temperature = 1.15F;
 
 struct EvidenceSearch {
   Evidence best;
@@ -110,6 +113,14 @@ void correct_odds(const NameModel& model, std::span<float> logits, Prediction& r
   result.label_threshold = 1 / (1 + double{positive_name_weight});
 }
 
+void calibrate(const NameModel& model, std::span<float> logits) {
+  if (!counts_words(model.task) || !model.task.selected_words) return;
+  for (const LabelField& field : model.fields) {
+    if (field.multi_label) continue;
+    for (float& logit : field.of(logits)) logit /= counted_words_temperature;
+  }
+}
+
 void answer_by_names(std::span<const NameReading* const> notes, Prediction& result) {
   const NameModel& model = *notes.front()->model;
   std::vector<MatchedText> texts;
@@ -122,6 +133,7 @@ void answer_by_names(std::span<const NameReading* const> notes, Prediction& resu
   std::vector<float> logits = result.logits;
   model.head.add_logits(of_case, logits);
   if (!model.task.keeps_weighted_odds) correct_odds(model, logits, result);
+  calibrate(model, logits);
   result.probabilities = label_probabilities(model.task, logits);
   result.doubtful_fields = doubtful_fields(model, result, of_case);
   std::vector<EvidenceSearch> searches = explained_labels(model, result);

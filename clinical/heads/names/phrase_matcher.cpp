@@ -136,6 +136,20 @@ class PhraseMatcher::Pass {
   /// Holds the weight of a phrase's pieces in a sentence.
   struct Found {
     double weight = 0, in_ending = 0, times_place = 0;
+    /// These are the run of words that is being read, and the one in which most pieces begin.
+    WordRun run = {}, best_run = {};
+    std::size_t run_pieces = 0, best_pieces = 0;
+
+    void add_place(std::size_t word) {
+      if (run_pieces == 0 || word + 1 < run.first) {
+        run.last = word;
+        run_pieces = 0;
+      }
+      run.first = word;
+      if (++run_pieces <= best_pieces) return;
+      best_run = run;
+      best_pieces = run_pieces;
+    }
   };
 
   /// Takes the pieces that begin in a word, and end in its sentence.
@@ -163,7 +177,10 @@ class PhraseMatcher::Pass {
     for (const std::uint32_t phrase : piece.phrases) {
       Found& own = found_[phrase];
       if (own.weight == 0) touched_.push_back(phrase);
-      own = {own.weight + piece.weight, own.in_ending + in_ending, own.times_place + times_place};
+      own.weight += piece.weight;
+      own.in_ending += in_ending;
+      own.times_place += times_place;
+      own.add_place(word);
     }
   }
 
@@ -172,9 +189,10 @@ class PhraseMatcher::Pass {
     const double share = found.weight / phrase.weight, square = share * share;
     const double of_ending = found.in_ending / phrase.weight;
     for (const Use& use : phrase.uses) {
-      auto& features = features_of(use.label);
+      SentenceFeatures& own = features_of(use.label);
+      own.offer_phrase(square, found.best_run);
       const auto raise = [&](NameFeature which, double value) {
-        features[which] = std::max(features[which], value);
+        own.features[which] = std::max(own.features[which], value);
       };
       raise(best_phrase, square);
       raise(whole_phrase, share > 0.999 ? 1 : 0);
@@ -186,13 +204,13 @@ class PhraseMatcher::Pass {
     }
   }
 
-  std::array<double, most_name_features>& features_of(std::size_t label) {
+  SentenceFeatures& features_of(std::size_t label) {
     std::size_t& end = end_of_label_[label];
     if (end <= first_of_sentence_) {
       out_.push_back({sentence_, label});
       end = out_.size();
     }
-    return out_[end - 1].features;
+    return out_[end - 1];
   }
 
   const PhraseMatcher& matcher_;
@@ -208,6 +226,23 @@ class PhraseMatcher::Pass {
 
 std::vector<SentenceFeatures> PhraseMatcher::match(const NoteWords& text) const {
   return Pass{*this, text}.run();
+}
+
+std::array<std::uint16_t, neighbour_places> neighbours_of(WordRun phrase, const NoteWords& text) {
+  constexpr std::size_t bucket_of_edge = 0, bucket_of_numbers = 1;
+  // A place before the first word wraps round, and so is outside the text too.
+  const std::array words{phrase.first - 2, phrase.first - 1, phrase.first, phrase.last + 1,
+                         phrase.last + 2};
+  std::array<std::uint16_t, neighbour_places> neighbours{};
+  for (std::size_t place = 0; place < neighbour_places; ++place) {
+    std::size_t bucket = bucket_of_edge;
+    if (words[place] < text.words.size()) {
+      const WordHash word = text.words[words[place]];
+      bucket = is_number_word(word) ? bucket_of_numbers : bucket_of(word) % neighbour_buckets;
+    }
+    neighbours[place] = static_cast<std::uint16_t>(place * neighbour_buckets + bucket);
+  }
+  return neighbours;
 }
 
 }  // namespace hippocrypt::task

@@ -44,4 +44,8 @@ class PhraseMatcher {
   std::vector<bool> piece_buckets_ = std::vector<bool>(word_buckets);
 };
 
+/// Returns NameMatches::OfLabel::neighbours for a phrase that stands there. They tell "fell off a
+/// ladder" from "onto the floor", in the same way for all values of a field.
+std::array<std::uint16_t, neighbour_places> neighbours_of(WordRun phrase, const NoteWords& text);
+
 }  // namespace hippocrypt::task
