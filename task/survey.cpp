@@ -74,6 +74,12 @@ std::string rare_values_warning(const char* noun, const std::vector<std::string>
 
 }  // namespace
 
+NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& task) {
+  notes::Note note;
+  note.annotate({.labels = cell});
+  return labels_of(note, task);
+}
+
 void ValueTally::add(const ValueTally& other) {
   notes += other.notes;
   patients.insert(other.patients.begin(), other.patients.end());

@@ -49,7 +49,7 @@ std::string TaskSurvey::code_advice(const TaskConfig& task) const {
   if (!has_coded_answers()) return {};
   return fmt::format(
       "These answers look like codes. A classifier gives only valid ones, trains in minutes, and "
-      "loses less to noise: at epsilon 8 it codes 62 % of emergency visits exactly, and a small "
+      "loses less to noise: at epsilon 8 it codes 63 % of emergency visits exactly, and a small "
       "decoder 47 %. For a classifier, give {} in place of --answer "
       "(docs/how-to/choosing-a-coder.md).\n",
       classifier_flags(task));

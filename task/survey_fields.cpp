@@ -72,12 +72,6 @@ bool TaskSurvey::often_has_several(const TaskConfig& task) const {
   return 5 * with_several(task).notes > labelled_notes_;
 }
 
-NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& task) {
-  notes::Note note;
-  note.annotate({.labels = cell});
-  return labels_of(note, task);
-}
-
 Status TaskSurvey::list_fields(TaskConfig& task) const {
   return change_fields(task, [this](const std::string& field, TaskConfig& own) {
     const TaskSurvey survey = of_field(field);

@@ -45,8 +45,16 @@ void combine_windows(const TaskConfig& task, std::span<const Document> documents
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label,
                                        double threshold) {
   if (!multi_label && !probabilities.empty()) {
-    const auto likeliest = std::ranges::max_element(probabilities);
-    return {static_cast<std::size_t>(likeliest - probabilities.begin())};
+    // max_element would load the best value anew for each label, which takes several times as long.
+    std::size_t likeliest = 0;
+    double largest = probabilities.front();
+    for (std::size_t i = 1; i < probabilities.size(); ++i) {
+      if (probabilities[i] > largest) [[unlikely]] {
+        likeliest = i;
+        largest = probabilities[i];
+      }
+    }
+    return {likeliest};
   }
   std::vector<std::size_t> chosen;
   for (std::size_t i = 0; i < probabilities.size(); ++i) {

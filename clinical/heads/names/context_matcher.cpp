@@ -208,21 +208,19 @@ std::vector<SentenceFeatures> ContextMatcher::match(const NoteWords& text) const
 bool is_in_doubt(const TaskConfig& task, const LabelField& field, std::size_t chosen,
                  const NameMatches& matches) {
   if (!task.reads_context() || is_no_value(task.labels[chosen])) return false;
-  const auto feature = [&](std::size_t label, NameFeature which) {
-    return matches.of(label)[which];
-  };
   bool has_passing = false;
-  for (std::size_t i = 0; i < field.size && !field.multi_label; ++i) {
-    const std::size_t label = field.first + i;
-    const bool is_stated = feature(label, after_p) + feature(label, beside_code) > 0 ||
-                           feature(label, after_field_name) > stating_vote;
-    if (is_stated && label != chosen) return true;
-    has_passing |= feature(label, in_passing) > 0;
+  for (const NameMatches::OfLabel& one : matches.labels) {
+    if (field.multi_label || one.label < field.first || one.label >= field.first + field.size)
+      continue;
+    const bool is_stated =
+        one[after_p] + one[beside_code] > 0 || one[after_field_name] > stating_vote;
+    if (is_stated && one.label != chosen) return true;
+    has_passing |= one[in_passing] > 0;
   }
-  if (feature(chosen, in_order) > 0) return false;
-  const float affirmed = feature(chosen, affirmed_name);
-  return feature(chosen, in_passing) > 0 || (has_passing && affirmed == 0) ||
-         affirmed + negated_share < feature(chosen, best_sentence);
+  const NameMatches::OfLabel own = matches.of(chosen);
+  if (own[in_order] > 0) return false;
+  return own[in_passing] > 0 || (has_passing && own[affirmed_name] == 0) ||
+         own[affirmed_name] + negated_share < own[best_sentence];
 }
 
 }  // namespace hippocrypt::task
