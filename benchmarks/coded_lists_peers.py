@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Times the classifier's steps beside Opacus's, and `classify` beside scikit-learn, on one core each.
 
-Opacus trains the head's weights for the encoder and the selected words with ghost clipping, on random features of the
-same shape. It is spared the features of names, for which its ghost clipping takes many times as long.
+Opacus trains a head of the same shape on random features. It uses ghost clipping for the encoder's mean and the selected
+words, and per-sample gradients for the labels' own features, which is faster there. A second run is spared those. The
+script also compares the run's epsilon with dp-accounting's.
 """
 
 import argparse
@@ -12,14 +13,17 @@ import runpy
 import time
 from pathlib import Path
 
+import dp_accounting
 import torch
 from coded_lists import FIELDS, Visits, add_arguments
 from opacus import PrivacyEngine
+from opacus.grad_sample import register_grad_sampler
 from sklearn.feature_extraction.text import TfidfVectorizer
 from sklearn.svm import LinearSVC
 from written_answers import read_rows, write_rows
 
 TIMED_STEPS = 5
+NAME_FEATURES = 20
 
 
 class FieldLoss(torch.nn.Module):
@@ -34,22 +38,47 @@ class FieldLoss(torch.nn.Module):
                             for own, target in zip(logits.split(self.sizes, 1), targets.T, strict=True)]).sum(0)
 
 
-def opacus_step_seconds(adapter: Path, patients: int) -> float:
+class NameWeights(torch.nn.Module):
+    def __init__(self, labels: int) -> None:
+        super().__init__()
+        self.weight = torch.nn.Parameter(torch.zeros(labels, NAME_FEATURES))
+
+    def forward(self, features: torch.Tensor) -> torch.Tensor:
+        return (features * self.weight).sum(2)
+
+
+@register_grad_sampler(NameWeights)
+def name_gradients(layer: NameWeights, inputs: list[torch.Tensor],
+                   errors: torch.Tensor) -> dict[torch.nn.Parameter, torch.Tensor]:
+    return {layer.weight: inputs[0] * errors[:, :, None]}
+
+
+class Head(torch.nn.Module):
+    def __init__(self, width: int, labels: int, has_names: bool) -> None:
+        super().__init__()
+        self.linear, self.names = torch.nn.Linear(width, labels), NameWeights(labels) if has_names else None
+
+    def forward(self, inputs: torch.Tensor, features: torch.Tensor) -> torch.Tensor:
+        return self.linear(inputs) + (self.names(features) if self.names else 0)
+
+
+def opacus_step_seconds(adapter: Path, patients: int, has_names: bool) -> float:
     task = json.loads((adapter / "adapter_record.json").read_text())["task"]
     script = runpy.run_path(str(adapter / "labels.py"))
     tensors = script["read_tensors"](adapter / "adapter_model.safetensors")
-    words = sum(place > 0 for place in tensors["head.names"][-script["SLOTS"]:])
+    words = sum(rarity > 0 for rarity in tensors["head.names"][-script["SLOTS"]:])
     sizes = [sum(label.startswith(f"{field}=") for label in task["labels"]) for field in FIELDS]
     width = len(tensors["head.linear"]) // sum(sizes) - 1 + words
     inputs, targets = torch.randn(patients, width), torch.zeros(patients, len(sizes), dtype=torch.long)
-    head = torch.nn.Linear(width, sum(sizes))
+    features = torch.rand(patients, sum(sizes), NAME_FEATURES)
+    head = Head(width, sum(sizes), has_names)
     model, optimizer, loss, _ = PrivacyEngine().make_private(
         module=head, optimizer=torch.optim.SGD(head.parameters(), lr=1, momentum=0.8), criterion=FieldLoss(sizes),
         data_loader=torch.utils.data.DataLoader(torch.utils.data.TensorDataset(inputs), batch_size=patients),
         noise_multiplier=4, max_grad_norm=1, poisson_sampling=False, grad_sample_mode="ghost")
     began = time.process_time()
     for _ in range(TIMED_STEPS):
-        loss(model(inputs), targets).backward()
+        loss(model(inputs, features), targets).backward()
         optimizer.step()
         optimizer.zero_grad()
     return (time.process_time() - began) / TIMED_STEPS
@@ -58,9 +87,20 @@ def opacus_step_seconds(adapter: Path, patients: int) -> float:
 def time_steps(visits: Visits) -> Path:
     run = visits.train_one("timed", visits.training, visits.flags.epsilon[0])
     ends = run.times("step")[-31:]
-    ours, theirs = (ends[-1] - ends[0]) / 30, opacus_step_seconds(run.folder / "adapter", len(visits.training))
-    print(f"a step: {ours:.2f} s, and Opacus {theirs:.2f} s; the ratio is {theirs / ours:.1f}", flush=True)
+    ours = (ends[-1] - ends[0]) / 30
+    for peer, has_names in (("Opacus", True), ("Opacus without names", False)):
+        theirs = opacus_step_seconds(run.folder / "adapter", len(visits.training), has_names)
+        print(f"a step: {ours:.2f} s, and {peer} {theirs:.2f} s; the ratio is {theirs / ours:.1f}", flush=True)
     return run.folder / "adapter"
+
+
+def compare_epsilon(adapter: Path) -> None:
+    (run,) = json.loads((adapter / "privacy_statement.json").read_text())["runs"]
+    (hospital,) = run["hospitals"]
+    step = dp_accounting.PoissonSampledDpEvent(run["sampling_rate"],
+                                               dp_accounting.GaussianDpEvent(run["noise_multiplier"]))
+    theirs = dp_accounting.pld.PLDAccountant().compose(step, hospital["steps"]).get_epsilon(run["delta"])
+    print(f"epsilon of {hospital['steps']} steps: {hospital['epsilon']:.4f}, and dp-accounting {theirs:.4f}")
 
 
 def time_classify(visits: Visits, adapter: Path) -> None:
@@ -92,7 +132,9 @@ def main() -> None:
     os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
     torch.set_num_threads(1)
     visits = Visits(flags)
-    time_classify(visits, time_steps(visits))
+    adapter = time_steps(visits)
+    compare_epsilon(adapter)
+    time_classify(visits, adapter)
 
 
 if __name__ == "__main__":

@@ -105,7 +105,8 @@ NameLayout::NameLayout(const TaskConfig& task) {
   label_inputs = labels > most_labels_with_inputs ? 0 : labels;
   table_columns = counts_words(task) ? counted_slices : labels;
   if (task.selected_words && may_select_words(task)) slots = selections * word_slices * slice_slots;
-  if (slots > 0 && counts_words(task)) {
+  // On development splits, these two pay only where each field takes one value.
+  if (slots > 0 && counts_words(task) && !has_multi_label(task)) {
     neighbours = fields.size() * field_neighbours;
     rarities = slots;
   }
