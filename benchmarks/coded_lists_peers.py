@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Times the classifier's steps beside Opacus's, and `classify` beside scikit-learn, on one core each.
 
-Opacus trains a head of the same shape on random features. It uses ghost clipping for the encoder's mean and the selected
-words, and per-sample gradients for the labels' own features, which is faster there. A second run is spared those. The
-script also compares the run's epsilon with dp-accounting's.
+Opacus trains a head of the same shape on random features. It uses ghost clipping for the encoder's mean and the
+selected words, and per-sample gradients for the labels' own features, which is faster there. A second run is spared
+those. The script also compares the run's epsilon with dp-accounting's.
 """
 
 import argparse
