@@ -47,7 +47,6 @@ class NameWeights(torch.nn.Module):
         return (features * self.weight).sum(2)
 
 
-@register_grad_sampler(NameWeights)
 def name_gradients(layer: NameWeights, inputs: list[torch.Tensor],
                    errors: torch.Tensor) -> dict[torch.nn.Parameter, torch.Tensor]:
     return {layer.weight: inputs[0] * errors[:, :, None]}
@@ -131,6 +130,7 @@ def main() -> None:
     flags.work.mkdir(parents=True, exist_ok=True)
     os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
     torch.set_num_threads(1)
+    register_grad_sampler(NameWeights)(name_gradients)
     visits = Visits(flags)
     adapter = time_steps(visits)
     compare_epsilon(adapter)

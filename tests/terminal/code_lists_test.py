@@ -145,8 +145,8 @@ class CodeLists(ProgramTest):
 
         write_rows(self.folder / "list.csv", [{"code": str(i), "name": product(i)} for i in range(140)])
         pairs = [random.Random(i).sample(range(120), 2) for i in range(400)]
-        notes = [{"patient_id": f"p{i}", "hospital": "abc"[i % 3], "text": fall(*pair, i % 2 == 0),
-                  "product": str(pair[0])} for i, pair in enumerate(pairs)]
+        notes = [{"patient_id": f"p{i}", "hospital": "abc"[i % 3], "text": fall(cause, ground, i % 2 == 0),
+                  "product": str(cause)} for i, (cause, ground) in enumerate(pairs)]
         self.init(notes, "--effort=quick", "--practice", "--epsilon=30", "--patients=140", "--rounds=16",
                   "--hospitals=3", "--partition-by=hospital", "--set=privacy.noise=shared", label="product")
         self.succeed("simulate", "study.toml")
