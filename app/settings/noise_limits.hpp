@@ -5,6 +5,7 @@
 
 #include "app/settings/factor_setting.hpp"
 #include "federation/common/federation_config.hpp"
+#include "task/config/name_layout.hpp"
 
 namespace hippocrypt::app {
 
@@ -33,6 +34,9 @@ inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
   if (config.task.tagging == task::Tagging::mentions)
     return {2.2, 8, "four English corpora",
             config.task.kinds.empty() ? MeasuredTask{} : measured_extraction};
+  // Most of many values are rare, so they need far less noise than a few.
+  if (task::counts_words(config.task) && !has_multi_label(config.task))
+    return {0.18, 3, "emergency visits with 888 codes", {}, ""};
   if (config.task.matches_names())
     return {2.2,
             30,

@@ -158,6 +158,13 @@ class CodeLists(ProgramTest):
         for row, one in zip(rows, asked, strict=True):
             self.assertAlmostEqual(twin.classify(fall(*one))[row["label"]], row["confidence"], 4)
 
+    def test_many_values_are_worth_sharing_the_noise(self) -> None:
+        for values, advice in ((140, "Shared noise is recommended"), (20, "Own noise is recommended")):
+            write_rows(self.folder / "list.csv", [{"code": str(i), "name": product(i)} for i in range(values)])
+            notes = [{"patient_id": f"p{i}", "text": f"Visit {i}.", "product": str(i % 10)} for i in range(400)]
+            self.init(notes, *PRIVATE, "--practice", "--hospitals=20", label="product")
+            self.assertIn(advice, self.succeed("plan", "study.toml", "--verbose", "--no-calibration"))
+
     def test_init_says_when_answers_are_codes(self) -> None:
         write_rows(self.folder / "visits.csv", [row | {"advice": product(i)} for i, row in enumerate(visits(60))])
         write = ("init", "--notes=visits.csv", "--model", SOURCE / "data/extraction/model", "--internal")
