@@ -31,7 +31,7 @@ def weights_of(model: object) -> tuple[torch.Tensor, torch.Tensor]:
 
 
 def loss_of(notes: list[dict[str, str]], parameters: list[torch.Tensor]) -> torch.Tensor:
-    features, values = start.case(tuple(note["text"] for note in notes))
+    features, values, _ = start.case(tuple(note["text"] for note in notes))
     of_labels, of_inputs = (a + b for a, b in zip(weights_of(start), moved(parameters), strict=True))
     logits = (of_labels * torch.tensor([[*own, 1] for own in features])).sum(1)
     logits = logits + torch.tensor(list(values.values())) @ of_inputs[list(values)]
