@@ -117,7 +117,7 @@ class TaskSurvey {
   bool fits_notes(const CodeList& list);
   TaskConfig spelled_task(std::span<const CodeList> lists,
                           std::span<const std::string> earlier_values);
-  /// Counts the patients with one of these labels, or with any if the task has none.
+  std::size_t labelled_patients() const;
   std::size_t patients_within(const TaskConfig& listed) const;
   std::vector<std::string> as_listed(const std::vector<std::string>& cell) const;
   bool is_listed(const std::string& value) const {

@@ -44,11 +44,18 @@ void TaskSurvey::take_lists(std::vector<CodeList> lists, const std::string& colu
   if (fields_.empty()) apply_lists(lists_, column, earlier_labels_, false);
 }
 
+std::size_t TaskSurvey::labelled_patients() const {
+  ValueTally labelled;
+  for (const auto& [cell, tally] : labels_) {
+    if (!cell.empty()) labelled.add(tally);
+  }
+  return labelled.patients.size();
+}
+
 std::size_t TaskSurvey::patients_within(const TaskConfig& listed) const {
   ValueTally within;
   for (const auto& [cell, tally] : labels_) {
-    const bool counts = listed.labels.empty() || !labels_in(cell, listed).known.empty();
-    if (!cell.empty() && counts) within.add(tally);
+    if (!cell.empty() && !labels_in(cell, listed).known.empty()) within.add(tally);
   }
   return within.patients.size();
 }
@@ -57,7 +64,7 @@ bool TaskSurvey::fits_notes(const CodeList& list) {
   TaskConfig either = task_of_lists({&list, 1}, ListedAs::code);
   add_other_spellings({&list, 1}, either);
   const std::size_t within = patients_within(either);
-  const Majority fits{within, patients_within({}) - within};
+  const Majority fits{within, labelled_patients() - within};
   is_listing_clear_ &= fits.is_clear();
   return fits.holds();
 }

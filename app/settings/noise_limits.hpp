@@ -35,7 +35,7 @@ inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
     return {2.2, 8, "four English corpora",
             config.task.kinds.empty() ? MeasuredTask{} : measured_extraction};
   // Most of many values are rare, so they need far less noise than a few.
-  if (task::counts_words(config.task) && !has_multi_label(config.task))
+  if (task::picks_one_of_many(config.task))
     return {0.18, 3, "emergency visits with 888 codes", {}, ""};
   if (config.task.matches_names())
     return {2.2,

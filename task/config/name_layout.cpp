@@ -28,9 +28,11 @@ constexpr double most_slowed_rate = 120;
 constexpr double most_shared_rate = 0.8, most_field_rate = 4, most_own_rate = 30,
                  most_bias_rate = 5;
 constexpr float counted_word_scale = 2, largest_rarity = 8;
-/// A word's weight of so many times the noise is halved. That is also so for a neighbour's weight
-/// of the second number times the noise on words, which is larger than its own.
-constexpr double halved_deviations = 3, halved_neighbour_deviations = 0.5;
+/// A word's weight of so many times the noise on words is halved.
+constexpr double halved_deviations = 3;
+/// Neighbours have 0.3 times the scale of counted words, and so of their noise. This halves a
+/// neighbour's weight at 1.7 times its own noise.
+constexpr double halved_neighbour_deviations = 0.5;
 
 void shrink(std::span<float> weights, double halved) {
   for (float& weight : weights) {
@@ -53,6 +55,13 @@ double take_noise_of_empty_slots(const NameLayout& layout, std::span<float> valu
   return squares == 0 ? 0 : std::sqrt(squares / count);
 }
 
+void multiply_by_rarities(const NameLayout& layout, std::span<float> values) {
+  for (std::size_t slot = 0; slot < layout.rarities; ++slot) {
+    const float rarity = layout.rarity_in(values, slot);
+    for (float& weight : layout.slot_weights(values, slot)) weight *= rarity;
+  }
+}
+
 void take_over_neighbours(const NameLayout& from, std::span<float> start, const NameLayout& to,
                           std::span<float> values) {
   if (from.neighbours == 0 || to.neighbours == 0) return;
@@ -69,6 +78,10 @@ void take_over_neighbours(const NameLayout& from, std::span<float> start, const 
 
 bool counts_words(const TaskConfig& task) {
   return task.reads_phrases() && task.labels.size() > most_tabled_labels;
+}
+
+bool picks_one_of_many(const TaskConfig& task) {
+  return counts_words(task) && !has_multi_label(task);
 }
 
 bool may_select_words(const TaskConfig& task) {
@@ -105,8 +118,7 @@ NameLayout::NameLayout(const TaskConfig& task) {
   label_inputs = labels > most_labels_with_inputs ? 0 : labels;
   table_columns = counts_words(task) ? counted_slices : labels;
   if (task.selected_words && may_select_words(task)) slots = selections * word_slices * slice_slots;
-  // On development splits, these two pay only where each field takes one value.
-  if (slots > 0 && counts_words(task) && !has_multi_label(task)) {
+  if (slots > 0 && picks_one_of_many(task)) {
     neighbours = fields.size() * field_neighbours;
     rarities = slots;
   }
@@ -184,6 +196,7 @@ void take_over_name_values(const TaskConfig& of_start, std::span<const float> st
   HIPPOCRYPT_CHECK(from.features == to.features);
   std::vector<float> start{stored.begin(), stored.end()};
   remove_word_noise(of_start, start);
+  if (to.rarities == 0) multiply_by_rarities(from, start);
   std::map<std::string_view, std::size_t> places;
   for (const std::string& label : of_start.labels) places.emplace(label, places.size());
   std::vector<std::pair<std::size_t, std::size_t>> labels;

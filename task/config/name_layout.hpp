@@ -1,12 +1,12 @@
 #pragma once
 // The values that a head with name features has beside its linear ones, in this order:
 // - for each label, a weight for each of its name features and a bias;
-// - with counted words, for each field, the weights of the neighbours of a label's best phrase;
+// - if it picks one of many, for each field, the weights of the neighbours of a best phrase;
 // - for each input, a weight for each label. The inputs are:
 //   - the labels' summed matches,
 //   - and then the slots of selected words;
 // - for each slot, 1 + the place of its bucket within its slice, or 0 if it is empty;
-// - with counted words, the rarity of each slot's word;
+// - if it picks one of many, the rarity of each slot's word;
 // - scratch, which is not stored: the table from which the words of a slice are selected.
 // A gradient begins with the weights that all labels share, and those that a field shares. A step
 // adds these to each label's own.
@@ -63,6 +63,9 @@ inline constexpr std::size_t most_labels_with_inputs = 256;
 /// Returns whether words are selected by their number of patients alone. Otherwise they are
 /// selected by a table of words and labels, which noise drowns if the labels are many.
 bool counts_words(const TaskConfig& task);
+/// Returns whether the head counts words, and each field takes one value. On development splits,
+/// neighbours and rarities pay only for such a task.
+bool picks_one_of_many(const TaskConfig& task);
 /// Returns false if the labels are too many for any selected words.
 bool may_select_words(const TaskConfig& task);
 /// Returns the rounds that select words.
@@ -87,7 +90,7 @@ struct NameLayout {
   /// else several slices whose words it counts.
   std::size_t table_columns = 0;
   std::size_t features = 0, label_weights = 0;  ///< of each label; the last weight is its bias
-  std::size_t neighbours = 0, rarities = 0;     ///< Only a head with counted words has any.
+  std::size_t neighbours = 0, rarities = 0;     ///< See picks_one_of_many.
 
   std::size_t first_neighbour_weight() const { return labels * label_weights; }
   std::size_t first_input_weight() const { return first_neighbour_weight() + neighbours; }
@@ -126,7 +129,8 @@ void initialize_name_values(const TaskConfig& task, std::span<float> values);
 /// first two versions of the rules, and a second call, change nothing.
 void remove_word_noise(const TaskConfig& task, std::span<float> values);
 
-/// Copies what a start has learned about the labels that both tasks have.
+/// Copies what a start has learned about the labels that both tasks have. A head without rarities
+/// gets them as factors of its words' weights, and has no place for the start's neighbours.
 void take_over_name_values(const TaskConfig& of_start, std::span<const float> stored,
                            const TaskConfig& task, std::span<float> values);
 

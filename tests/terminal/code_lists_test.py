@@ -138,6 +138,21 @@ class CodeLists(ProgramTest):
         for row, later in zip(rows, self.rows(*texts, model="--run=next"), strict=True):
             self.assertAlmostEqual(row["confidence"], later["confidence"], 4)
 
+    def test_a_further_field_with_several_values_keeps_how_much_a_word_counts(self) -> None:
+        write_rows(self.folder / "list.csv", [{"field": "product", "name": product(i)} for i in range(140)])
+        # Each word is common, and so has a small rarity. It tells the product in three of five notes.
+        notes = [{"patient_id": f"p{i}", "text": product(1000 + i % 4),
+                  "product": product(i % (4 if i % 5 < 3 else 70)),
+                  "side": ("left", "right")[i // 70 % 2], "harms": "cut; bruise"} for i in range(280)]
+        self.init(notes, "--effort=quick", "--internal", "--rounds=16", label="product,side")
+        self.succeed("train", "study.toml")
+        self.init(notes, "--internal", "--start=runs/study", "--rounds=1", "--set=head.learning_rate=1e-9",
+                  "--set=run.name=next", label="product,side,harms")
+        self.succeed("train", "study.toml")
+        before, after = (self.rows(product(1003), model=f"--run={run}")[0] for run in ("study", "next"))
+        self.assertEqual(after["product"], product(3))
+        self.assertAlmostEqual(after["product_confidence"], before["product_confidence"], delta=0.05)
+
     def test_hospitals_learn_which_of_two_names_counts_from_the_words_beside_them(self) -> None:
         def fall(cause: int, ground: int, is_reversed: bool) -> str:
             parts = [f"Fell off {product(cause)} today.", f"Lay on {product(ground)} today."]
@@ -164,6 +179,14 @@ class CodeLists(ProgramTest):
             notes = [{"patient_id": f"p{i}", "text": f"Visit {i}.", "product": str(i % 10)} for i in range(400)]
             self.init(notes, *PRIVATE, "--practice", "--hospitals=20", label="product")
             self.assertIn(advice, self.succeed("plan", "study.toml", "--verbose", "--no-calibration"))
+
+    def test_a_small_hospital_that_shares_the_noise_draws_no_warning(self) -> None:
+        notes = [row | {"hospital": "ab"[i % 2] if i > 20 else "c"} for i, row in enumerate(visits(400))]
+        for noise, warns in (("shared", False), ("own", True)):
+            self.init(notes, *PRIVATE, "--practice", "--hospitals=3", "--partition-by=hospital",
+                      f"--set=privacy.noise={noise}")
+            messages = "".join(self.start("plan", "study.toml", "--no-calibration").communicate())
+            self.assertEqual("the expected batch size" in " ".join(messages.split()), warns, messages)
 
     def test_init_says_when_answers_are_codes(self) -> None:
         write_rows(self.folder / "visits.csv", [row | {"advice": product(i)} for i, row in enumerate(visits(60))])

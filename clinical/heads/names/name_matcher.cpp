@@ -33,7 +33,8 @@ std::vector<LabelName> names_of_one_field(const TaskConfig& task, std::vector<La
 
 }  // namespace
 
-NameMatcher::NameMatcher(const TaskConfig& task) : labels_{task.labels.size()} {
+NameMatcher::NameMatcher(const TaskConfig& task)
+    : labels_{task.labels.size()}, finds_neighbours_{picks_one_of_many(task)} {
   if (task.reads_context()) context_.emplace(task);
   const std::vector<LabelName> names = names_of_labels(task);
   if (task.reads_phrases()) phrases_.emplace(labels_, names_of_one_field(task, names));
@@ -160,8 +161,8 @@ class NameMatcher::Pass {
         own[k] = std::min(1.0, own[k] + value.features[k]);
     }
     for (const SentenceFeatures& phrase : out_.phrases) {
-      SentenceFeatures& own = sums_of(phrase.label);
-      own.offer_phrase(phrase.features[best_phrase], phrase.phrase);
+      Sums& own = sums_of(phrase.label);
+      own.phrase = std::max(own.phrase, phrase.phrase);
       for (std::size_t k = context_features; k < most_name_features; ++k)
         raise(own.features[k], phrase.features[k]);
     }
@@ -173,10 +174,14 @@ class NameMatcher::Pass {
     double in_note = 0, in_sentence = 0, affirmed = 0;
   };
   using Features = std::array<double, most_name_features>;
+  struct Sums {
+    Features features = {};
+    FoundPhrase phrase = {};
+  };
 
   Features& features_of(std::size_t label) { return sums_of(label).features; }
 
-  SentenceFeatures& sums_of(std::size_t label) {
+  Sums& sums_of(std::size_t label) {
     std::size_t& end = features_end_[label];
     if (end == 0) {
       features_.emplace_back();
@@ -194,8 +199,8 @@ class NameMatcher::Pass {
       own[all_sentences] = damped_sum(own[all_sentences]);
       NameMatches::OfLabel& stored = matches.labels.emplace_back(label);
       std::ranges::transform(own, stored.features.begin(), stored_feature);
-      if (own[best_phrase] > 0)
-        stored.neighbours = neighbours_of(sums_of(label).phrase, out_.words);
+      if (matcher_.finds_neighbours_ && own[best_phrase] > 0)
+        stored.neighbours = neighbours_of(sums_of(label).phrase.words, out_.words);
     }
     for (std::size_t at = 0; at < buckets_.size(); ++at) {
       for (std::uint64_t bits = buckets_[at]; bits != 0; bits &= bits - 1) {
@@ -234,8 +239,8 @@ class NameMatcher::Pass {
   std::vector<NameShares> names_;
   std::vector<std::uint32_t> touched_;  ///< the names of which this sentence has a word
   std::vector<std::size_t> last_sentence_, match_of_label_;
-  std::vector<SentenceFeatures> features_;  ///< of the labels that have any
-  std::vector<std::size_t> features_end_;   ///< It has 1 + each label's place in these, or 0.
+  std::vector<Sums> features_;             ///< of the labels that have any
+  std::vector<std::size_t> features_end_;  ///< It has 1 + each label's place in these, or 0.
   std::array<std::uint64_t, word_buckets / 64> buckets_ = {};
 };
 

@@ -51,6 +51,7 @@ class NameMatcher {
   void add_field(const LabelField& field, std::span<const std::vector<WordHash>> words);
 
   std::size_t labels_;
+  bool finds_neighbours_;
   std::optional<ContextMatcher> context_;
   std::optional<PhraseMatcher> phrases_;
   std::vector<std::uint32_t> label_of_name_;

@@ -17,12 +17,6 @@ NameMatches::OfLabel NameMatches::of(std::size_t label) const {
   return found != labels.end() && found->label == label ? *found : OfLabel{};
 }
 
-void SentenceFeatures::offer_phrase(double feature, WordRun other) {
-  if (std::pair{stored_feature(feature), other} >
-      std::pair{stored_feature(features[best_phrase]), phrase})
-    phrase = other;
-}
-
 std::uint8_t stored_feature(double value) {
   if (value == 0) return 0;  // Nearly all features are, and a division is slow.
   return static_cast<std::uint8_t>(std::min(255.0, value / double{NameMatches::unit} + 0.5));

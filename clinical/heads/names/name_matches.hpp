@@ -38,15 +38,19 @@ struct WordRun {
   auto operator<=>(const WordRun&) const = default;
 };
 
+/// Of two phrases, the one with the larger feature is greater, or else the later one.
+struct FoundPhrase {
+  std::uint8_t feature = 0;  ///< best_phrase, as it is stored
+  WordRun words = {};
+
+  auto operator<=>(const FoundPhrase&) const = default;
+};
+
 /// Holds what one sentence has of a label.
 struct SentenceFeatures {
   std::size_t sentence = 0, label = 0;
   std::array<double, most_name_features> features = {};
-  WordRun phrase = {};  ///< where its best phrase stands
-
-  /// Moves `phrase` to another one that is better, or as good and later. Its feature must not have
-  /// been raised yet.
-  void offer_phrase(double feature, WordRun other);
+  FoundPhrase phrase = {};  ///< the greatest
 };
 
 std::uint8_t stored_feature(double value);

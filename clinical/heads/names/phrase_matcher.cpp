@@ -190,7 +190,7 @@ class PhraseMatcher::Pass {
     const double of_ending = found.in_ending / phrase.weight;
     for (const Use& use : phrase.uses) {
       SentenceFeatures& own = features_of(use.label);
-      own.offer_phrase(square, found.best_run);
+      own.phrase = std::max(own.phrase, {stored_feature(square), found.best_run});
       const auto raise = [&](NameFeature which, double value) {
         own.features[which] = std::max(own.features[which], value);
       };

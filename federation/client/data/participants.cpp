@@ -66,6 +66,8 @@ void add_lot_warnings(std::vector<Notice>& warnings, const FederationConfig& con
   const PrivacyConfig& privacy = config.privacy;
   const char* people = noun(config.training.notes > 0 ? PrivacyUnit::note : privacy.unit);
   const double mean = privacy.sampling_rate * static_cast<double>(units);
+  // With shared noise, all hospitals fill one batch, in which a small one rightly weighs less.
+  const bool is_too_small = privacy.expected_lot > 3 * mean && !config.shares_noise();
   if (mean < 1) {
     warnings.push_back(Notice::warning(
         "batch_size",
@@ -75,11 +77,10 @@ void add_lot_warnings(std::vector<Notice>& warnings, const FederationConfig& con
                     is_private(privacy) ? "most steps add only noise"
                                         : "many of this hospital's batches are empty",
                     may_advise(config) ? "; raise the rate" : "")));
-  } else if (may_advise(config) &&
-             (privacy.expected_lot > 3 * mean || mean > 3 * privacy.expected_lot)) {
+  } else if (may_advise(config) && (is_too_small || mean > 3 * privacy.expected_lot)) {
     warnings.push_back(Notice::warning(
         "batch_size",
-        fmt::format("batches have {:.2g} {} on average, but privacy.expected_lot (the expected "
+        fmt::format("batches have {:.0f} {} on average, but privacy.expected_lot (the expected "
                     "batch size) is {:g}, so gradients are {:.2g} times as large as they should "
                     "be; set it to about sampling_rate × {}",
                     mean, people, privacy.expected_lot, mean / privacy.expected_lot, people)));
