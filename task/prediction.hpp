@@ -110,6 +110,8 @@ struct Prediction {
   bool is_loop_cut = false;  ///< the loop guard has ended `answer` before its repeats
   /// Holds the decoder's own text if `answer` has quotes from the input.
   std::optional<std::string> before_quotes = {};
+  /// With task.answer_values, has the probability of each field's tokens in `answer`.
+  std::vector<double> field_confidences = {};
 };
 using Predictions = std::vector<Prediction>;
 

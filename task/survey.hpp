@@ -47,6 +47,13 @@ struct TaskSummary {
   std::string warning = {};  ///< of values that few patients have
 };
 
+/// Counts the written answers in which a field has a value that its list lacks.
+struct UnlistedAnswers {
+  std::string field;
+  std::size_t notes = 0;
+  bool are_most = false;
+};
+
 class TaskSurvey {
  public:
   /// Counts the annotations of one hospital's notes. Only propose and quoted_share need
@@ -62,6 +69,9 @@ class TaskSurvey {
   /// Returns whether all of the task's labels come from those lists, and no single patient could
   /// have changed which lists apply or how they are spelled.
   bool lists_all_labels(const TaskConfig& task) const;
+
+  /// Returns an entry for each field of task.answer_values that has such answers.
+  std::vector<UnlistedAnswers> unlisted_answers(const TaskConfig& task) const;
 
   /// Completes what the user has `given`: type, kinds, labels, multi_label and template.
   /// `prefers_labels` says that the user has named the labels' column. Lists are sorted, so their

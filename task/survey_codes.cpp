@@ -7,6 +7,7 @@
 
 #include "base/placeholders.hpp"
 #include "task/answers/answer_score.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::task {
@@ -45,10 +46,23 @@ bool TaskSurvey::has_coded_answers() const {
          static_cast<double>(repeated) >= least_repeated_share * static_cast<double>(values);
 }
 
+std::vector<UnlistedAnswers> TaskSurvey::unlisted_answers(const TaskConfig& task) const {
+  const AnswerForm form{task};
+  std::vector<std::size_t> notes(form.fields().size());
+  for (const auto& [cell, tally] : answers_) {
+    for (const std::size_t field : form.unlisted_fields(cell.front())) notes[field] += tally.notes;
+  }
+  std::vector<UnlistedAnswers> unlisted;
+  for (const auto& [field, count] : std::views::zip(form.fields(), notes)) {
+    if (count > 0) unlisted.push_back({field.name, count, 2 * count > prompts_.notes});
+  }
+  return unlisted;
+}
+
 std::string TaskSurvey::code_advice(const TaskConfig& task) const {
   if (!has_coded_answers()) return {};
   return fmt::format(
-      "These answers look like codes. A classifier gives only valid ones, trains in minutes, and "
+      "These answers look like codes. A classifier trains in minutes, and "
       "loses less to noise: at epsilon 8 it codes 63 % of emergency visits exactly, and a small "
       "decoder 47 %. For a classifier, give {} in place of --answer "
       "(docs/how-to/choosing-a-coder.md).\n",

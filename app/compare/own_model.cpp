@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "app/inference/scoring/evaluation.hpp"
+#include "app/inference/scoring/starting_model.hpp"
 #include "app/planning/notes_source.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/trained_notes.hpp"
@@ -12,6 +13,7 @@
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "clinical/classification/cases.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/hub_cache.hpp"
@@ -86,6 +88,11 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
       settings["task"].as_table()->insert(key, std::move(list));
     }
   }
+  if (!study.task.answer_values->empty()) {
+    toml::array values;
+    for (const std::string& entry : *study.task.answer_values) values.push_back(entry);
+    settings["task"].as_table()->insert("answer_values", std::move(values));
+  }
   if (const toml::node* engine = shared.find("engine")) settings.insert("engine", *engine);
   if (written.site) {
     HIPPOCRYPT_TRY(const Document site, Document::parse(written.site->text, written.site->path,
@@ -127,6 +134,13 @@ bool has_heldout_answers(const task::TaskConfig& asked, const notes::NoteFile& f
   return task_measure_name(asked) != nullptr && std::ranges::any_of(file.notes, is_scored);
 }
 
+/// Returns whether the study began with an adapter that no hospital's patients have trained.
+bool has_free_start(const FederationConfig& study) {
+  if (study.adapter.start.empty()) return false;
+  const auto statement = federation::read_statement(study.adapter.start);
+  return statement && statement->runs.empty();
+}
+
 ComparedModel compared_with(const char* name, const std::filesystem::path& run,
                             const task::TaskMeasure& score, const task::TaskMeasure& own) {
   const auto [low, high] = gain_interval(own, score);
@@ -157,11 +171,16 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
     HIPPOCRYPT_TRY_VOID(write_config_text(file, toml_file_text(settings)));
     return file;
   };
+  const auto start_from = [&settings](const std::filesystem::path& start) {
+    settings.insert_or_assign("adapter",
+                              toml::table{{"start", std::filesystem::absolute(start).string()}});
+  };
   OwnModelFiles files;
   if (has_heldout_answers(study.task, notes)) {
+    if (has_free_start(study)) start_from(study.adapter.start);
     HIPPOCRYPT_TRY(files.alone, write("alone"));
   }
-  settings.insert("adapter", toml::table{{"start", std::filesystem::absolute(adapter).string()}});
+  start_from(adapter);
   HIPPOCRYPT_TRY(files.own, write("own"));
   return files;
 }
@@ -181,16 +200,21 @@ Result<OwnModelComparison> compare_own_model(const std::filesystem::path& study_
                                              const std::filesystem::path& own_run,
                                              ProgressListener& progress,
                                              const std::atomic<bool>& stop) {
-  // The task of the run without a start has only what this hospital's file lists.
+  // The task of the run without the study has only what this hospital's file lists.
   HIPPOCRYPT_TRY(const FederationConfig config, config_of_run(alone_run, {}));
   HIPPOCRYPT_TRY(const auto heldout, federation::RunNotes{config}.heldout(0));
   std::vector<task::TaskMeasure> scores;
-  progress.begin("comparing three models", 3 * task::case_documents(heldout, config.task).size());
-  for (const auto& run : {study_run, alone_run, own_run}) {
+  std::vector adapters{study_run / "adapter", alone_run / "adapter", own_run / "adapter"};
+  const std::filesystem::path start = start_of_run(alone_run, config).adapter;
+  const bool has_start = !config.adapter.start.empty();
+  if (has_start ? !start.empty() : config.task.matches_names()) adapters.push_back(start);
+  progress.begin(fmt::format("comparing {} models", adapters.size()),
+                 adapters.size() * task::case_documents(heldout, config.task).size());
+  for (const std::filesystem::path& adapter : adapters) {
     HIPPOCRYPT_TRY(scores.emplace_back(),
-                   measure_adapter(config, run / "adapter", heldout, progress, stop));
+                   measure_adapter(config, adapter, heldout, progress, stop));
   }
-  const task::TaskMeasure& own = scores.back();
+  const task::TaskMeasure& own = scores[2];
   progress.end(fmt::format("{} held-out notes", own.notes));
   OwnModelComparison result{
       own.name,
@@ -198,6 +222,8 @@ Result<OwnModelComparison> compare_own_model(const std::filesystem::path& study_
       own.patients,
       {compared_with("study", study_run, scores[0], own),
        compared_with("alone", alone_run, scores[1], own), compared_with("own", own_run, own, own)}};
+  if (scores.size() > result.models.size())
+    result.free = compared_with(has_start ? "start" : "names", alone_run, scores.back(), own);
   HIPPOCRYPT_TRY_VOID(save_own_model(own_run, result));
   return result;
 }

@@ -112,7 +112,7 @@ std::string task_section(const DraftOptions& options, const std::vector<NotesSou
   namespace rows = federation::settings;
   if (!options.task.is_declared()) return {};
   task::TaskConfig task = options.task, unset;
-  task.terms = task.names = {};
+  task.terms = task.names = task.answer_values = {};
   if (task.writes_answers()) {
     if (options.start.empty()) {
       task.reading = task::newest_reading;
@@ -148,7 +148,8 @@ std::string task_section(const DraftOptions& options, const std::vector<NotesSou
         task::newest_structure);
   }
   for (const auto& [key, list] :
-       {std::pair{"names", options.task.names}, std::pair{"terms", options.task.terms}}) {
+       {std::pair{"names", options.task.names}, std::pair{"terms", options.task.terms},
+        std::pair{"answer_values", options.task.answer_values}}) {
     if (list->empty()) continue;
     text += fmt::format("{} = [  # public: every party and the adapter get this list\n", key);
     for (const std::string& entry : *list) text += toml_string(entry) + ",\n";

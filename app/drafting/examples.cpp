@@ -7,6 +7,7 @@
 #include "app/planning/public_text_check.hpp"
 #include "app/settings/suggest.hpp"
 #include "model/files/open_weights.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/config/prompt_examples.hpp"
 #include "task/config/task_type.hpp"
 
@@ -62,6 +63,8 @@ Status read_examples(DraftOptions& options, const std::vector<NotesSource>& own,
         read_example_file(options.example_file,
                           own.empty() ? notes::ReadOptions{} : own.front().fields, task));
     user.note_all(warnings);
+    const task::AnswerForm form{task};
+    for (std::string& answer : task.example_answers) answer = form.as_listed(answer);
   } else if (options.example_file.empty()) {
     const task::TaskConfig given = options.given_task("");
     task.example_inputs = given.example_inputs;

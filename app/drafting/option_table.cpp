@@ -156,7 +156,8 @@ DraftOptionRows rows_of_task(DraftOptions& options) {
       {"task_label_names", "--label-names", &task.label_names, "NAME",
        "Words that the model learns for numbers or codes, in the order of the labels"},
       {"names", "--names,--codes", &options.name_tables, "FILE",
-       "Public list of the valid labels: a table with codes, names or both, and optionally the "
+       "Public list of the valid labels, or of the values in written answers: a table with codes, "
+       "names or both, and optionally the "
        "columns field, value and pattern; or a terminology; repeatable"},
       {"multi_label", "--multi-label", &task.multi_label, "",
        "Allow a note several labels, or none"},

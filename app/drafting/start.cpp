@@ -12,6 +12,7 @@
 #include "base/utf8.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "privacy/registry/registry_file.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/config/label_changes.hpp"
 #include "task/config/task_type.hpp"
 
@@ -195,6 +196,28 @@ void inherit_fields(const DraftOptions& options, const Inheritance& inheritance,
   given.type = of_start.type;
   given.kinds = of_start.kinds;
   given.terms = of_start.terms;
+}
+
+void inherit_study_task(DraftOptions& options) {
+  const task::TaskConfig of_start = task_of_start(options);
+  const task::TaskConfig given = options.given_task(options.task_type);
+  const std::string type = task::implied_type(given);
+  if (!of_start.is_declared() || options.task_type == "none") return;
+  if (!type.empty() && type != of_start.type) return;
+  options.task_type = of_start.type;
+  task::TaskConfig& task = options.task;
+  if (given.kinds.empty()) task.kinds = of_start.kinds;
+  if (given.labels.empty() && given.fields.empty()) {
+    task.labels = of_start.labels;
+    task.label_names = of_start.label_names;
+    task.fields = of_start.fields;
+    task.multi_label_fields = of_start.multi_label_fields;
+    task.multi_label |= of_start.multi_label;
+  }
+  // The name of a single column is only a record of the start's own table.
+  if (task.answer_column.empty() && !task::composed_columns(of_start.answer_column).empty())
+    task.answer_column = of_start.answer_column;
+  inherit_mention_details(of_start, task);
 }
 
 void inherit_mention_details(const task::TaskConfig& of_start, task::TaskConfig& given) {

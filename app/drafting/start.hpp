@@ -32,6 +32,10 @@ void inherit_hospital_settings(const Inheritance& inheritance, std::vector<Hospi
 void inherit_fields(const DraftOptions& options, const Inheritance& inheritance,
                     task::TaskConfig& given);
 
+/// Gives a study the start's type of task, with its lists and its columns of answers, where the
+/// options leave them open. A study has no notes in which to find them.
+void inherit_study_task(DraftOptions& options);
+
 /// Takes the start's assertions and links, unless the options give others.
 void inherit_mention_details(const task::TaskConfig& of_start, task::TaskConfig& given);
 

@@ -34,6 +34,12 @@ Status survey_as_pairs(DraftOptions& options, const task::TaskConfig& of_start,
 void record_reading(const std::vector<NotesSource>& sources, const NotesSurvey& survey,
                     task::TaskConfig& task);
 
+// answer_lists.cpp
+/// Makes the lists the valid values of the task's written answers, and refuses a list that lacks
+/// most values of the surveyed notes.
+Status take_answer_lists(std::span<const task::CodeList> lists, const task::TaskSurvey& survey,
+                         task::TaskConfig& task, const Dialogue& user);
+
 // found_values.cpp
 /// Has a person confirm whatever `task` holds beyond what was `given`. Without one, generation
 /// leaves it in the inputs, and so learns without it.

@@ -160,7 +160,9 @@ Result<std::vector<NotesSource>> choose_for_study(DraftOptions& options, const D
                                shown(answer))};
     }
   }
-  HIPPOCRYPT_TRY_VOID(read_labels_of_tables(options));
+  if (task::implied_type(options.given_task(options.task_type)) != task::generation_type().name)
+    HIPPOCRYPT_TRY_VOID(read_labels_of_tables(options));
+  inherit_study_task(options);
   const bool has_labels = !options.given_task(options.task_type).labels.empty();
   HIPPOCRYPT_TRY_VOID(settle_model(options, has_labels && can_do_without_encoder(options), user));
   HIPPOCRYPT_TRY_VOID(ask_for_task(options, user));
@@ -177,7 +179,12 @@ Result<std::vector<NotesSource>> choose_task(DraftOptions& options, const Inheri
   HIPPOCRYPT_TRY_VOID(check_model_for_task(options.model, options.task, survey.quoted_share()));
   HIPPOCRYPT_TRY_VOID(choose_prompt_format(options, user.note));
   use_newest_matching(options);
-  HIPPOCRYPT_TRY_VOID(read_label_names(options, user));
+  if (options.task.writes_answers() && !options.name_tables.empty()) {
+    HIPPOCRYPT_TRY(const auto lists, code_lists_of(options));
+    HIPPOCRYPT_TRY_VOID(take_answer_lists(lists, survey, options.task, user));
+  } else {
+    HIPPOCRYPT_TRY_VOID(read_label_names(options, user));
+  }
   return sources;
 }
 

@@ -38,7 +38,7 @@ constexpr std::array inheritance_rules{
                     Inherited::never},
     // These are found in the new notes, and joined with those of the start.
     InheritanceRule{"task.type task.kinds task.labels task.label_names task.fields task.terms "
-                    "task.input_columns task.answer_column training.notes",
+                    "task.input_columns task.answer_column task.answer_values training.notes",
                     Inherited::never},
     InheritanceRule{"task privacy.deidentify privacy.constant_time privacy.ledger_home",
                     Inherited::always},

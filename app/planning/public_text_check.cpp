@@ -55,8 +55,8 @@ std::vector<PublicText> new_public_texts(const task::TaskConfig& task,
           fmt::format("{} {}", list.entry, i + 1), role_of_list(list.key), list.texts[i], {}};
       if (known.contains(one.text) || (!has_all && !one.is_example())) continue;
       if (one.role == TextRole::free_text) one.name = std::string{"the "} + list.entry;
-      // An entry of these lists begins with its label or its kind.
-      if (notes::has_word("names terms", list.key))
+      // An entry of these lists begins with its label, its kind or its field.
+      if (notes::has_word("names terms answer_values", list.key))
         one.text.erase(0, one.text.find(list.key == std::string_view{"names"} ? ':' : '=') + 1);
       one.words = task::rouge_words(one.text);
       texts.push_back(std::move(one));

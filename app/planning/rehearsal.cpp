@@ -55,9 +55,11 @@ NotesSource located_source(const FederationConfig& real, NotesSource notes) {
 /// Replaces the hospitals by as many simulated ones, which compute locally.
 Result<Document> simulated_settings(Document document, const FederationConfig& real,
                                     const NotesSource& notes, const std::filesystem::path& file) {
-  for (const char* key : {"hospital", "group", "privacy.cohorts", "evaluation.count_first",
-                          "task.input_columns", "task.answer_column"})
+  for (const char* key :
+       {"hospital", "group", "privacy.cohorts", "evaluation.count_first", "task.input_columns"})
     document.remove(key);
+  // With lists, it also says how their values make an answer.
+  if (real.task.answer_values->empty()) document.remove("task.answer_column");
   const std::string group =
       fmt::format("\n[[group]]\nname = \"rehearsal\"\ncount = {}\nnotes = {}\n",
                   real.hospitals.size(), notes_value(notes));

@@ -27,6 +27,9 @@ constexpr double noiseless_counting_step = 120, largest_counting_step = 600;
 constexpr double counting_step_times_noise = 0.052;
 /// With larger steps, a hospital's few patients would overwrite what a study has taught.
 constexpr double own_model_step = 6;
+/// With this noise on a step, a run from a start takes steps of half the size. Steps of the full
+/// size leave more noise in the weights than a small run teaches.
+constexpr double start_halving_noise = 0.002;
 /// The larger the encoder's share, the smaller the steps that do best on development splits.
 constexpr double encoder_curvature = 1.3;
 
@@ -119,17 +122,21 @@ std::optional<double> name_step_size(const federation::FederationConfig& config,
   const double share = head_traits(config.task).encoder_share;
   const double damping = 1 + encoder_curvature * share * share;
   const bool is_noisy = is_private(config.privacy);
+  const double share_after_start =
+      config.adapter.start.empty() ? 1
+                                   : 1 / (1 + step_noise(config, hospitals) / start_halving_noise);
   if (counts_words(config.task) && config.task.selected_words &&
       (is_noisy || config.adapter.start.empty())) {
     if (!is_noisy) return noiseless_counting_step;
     const auto steps = static_cast<double>(config.head_steps()) - config.head.selection_rounds;
     const double noise =
         step_noise(config, hospitals) * std::sqrt(std::max(steps / name_steps, 1.0));
-    return std::min(largest_counting_step, counting_step_times_noise / noise);
+    return share_after_start * std::min(largest_counting_step, counting_step_times_noise / noise);
   }
   if (!is_noisy)
     return (config.adapter.start.empty() ? largest_name_step : own_model_step) / damping;
-  return std::min(largest_name_step, name_step_times_noise / step_noise(config, hospitals)) /
+  return share_after_start *
+         std::min(largest_name_step, name_step_times_noise / step_noise(config, hospitals)) /
          damping;
 }
 

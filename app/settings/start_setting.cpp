@@ -14,6 +14,7 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/annotated.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/head_outputs.hpp"
 #include "task/config/input_template.hpp"
@@ -159,6 +160,20 @@ void continue_decoding_of_start(const Document& document, const Decoding& learne
   config.task.decoding = decoding;
 }
 
+/// Keeps the valid values of a start whose answers have the same columns.
+void continue_values_of_start(const Document& document, const task::TaskConfig& learned,
+                              FederationConfig& config) {
+  constexpr const char* key = "task.answer_values";
+  if (learned.answer_values->empty() || document.find(key) != nullptr ||
+      task::composed_columns(learned.answer_column) !=
+          task::composed_columns(config.task.answer_column))
+    return;
+  config.task.answer_values = learned.answer_values;
+  const federation::settings::Field list{
+      federation::settings::Values{&config.task.answer_values.edit()}};
+  config.derived.push_back({key, federation::settings::value_text(list), "those of adapter.start"});
+}
+
 /// Asks as the starting adapter was asked, unless the file says otherwise.
 void continue_prompt_of_start(const Document& document, const task::TaskConfig& learned,
                               FederationConfig& config) {
@@ -177,6 +192,7 @@ void continue_prompt_of_start(const Document& document, const task::TaskConfig& 
   keep("task.format", &task::TaskConfig::format, to_string(learned.format));
   if (document.find("task.template") == nullptr)
     keep("task.input", &task::TaskConfig::input, learned.input);
+  continue_values_of_start(document, learned, config);
   if (document.find("task.reading") != nullptr || task.reading == learned.reading) return;
   task.reading = learned.reading;
   config.derived.push_back({"task.reading", std::to_string(task.reading), "that of adapter.start"});

@@ -293,6 +293,10 @@ void add_study_terms(Proposal& proposal) {
     terms.push_back({term("Instruction:", without_controls(config.task.instruction))});
   if (!config.task.input.empty())
     terms.push_back({term("Columns:", without_controls(config.task.input))});
+  if (const std::size_t values = config.task.answer_values->size(); values > 0) {
+    terms.push_back({term(
+        "Answers:", fmt::format("They have {} valid values, in task.answer_values.", values))});
+  }
   for (std::size_t i = 0; i < config.task.example_inputs.size(); ++i) {
     const auto in_one_line = [](const std::string& text) {
       return fmt::format("{}", fmt::join(task::example_lines(text), " / "));

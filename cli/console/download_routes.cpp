@@ -66,8 +66,9 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
   std::vector files{made / "privacy_statement.html"};
   HIPPOCRYPT_TRY(const std::string statement, shareable_report_in(adapter.parent_path()));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(files.front(), as_bytes(statement)));
-  for (const char* name : {"privacy_statement.json", "adapter_record.json", "README.md",
-                           "result.html", "evaluation.json", "chat_template.jinja"}) {
+  for (const char* name :
+       {"privacy_statement.json", "adapter_record.json", "README.md", "result.html",
+        "evaluation.json", "chat_template.jinja", "answer.gbnf"}) {
     files.push_back(adapter / name);
   }
   if (format == "peft") {

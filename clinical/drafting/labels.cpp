@@ -123,7 +123,12 @@ std::string target_advice(const federation::FederationConfig& config, const Note
       basis, patients_needed(0.9));
 }
 
-/// Returns no list if the options name the labels.
+std::string label_column(const DraftOptions& options) {
+  return options.fields.label.substr(0, options.fields.label.find('='));
+}
+
+}  // namespace
+
 Result<std::vector<task::CodeList>> code_lists_of(const DraftOptions& options) {
   std::vector<task::CodeList> all;
   if (!options.given_task(options.task_type).labels.empty()) return all;
@@ -134,12 +139,6 @@ Result<std::vector<task::CodeList>> code_lists_of(const DraftOptions& options) {
   }
   return all;
 }
-
-std::string label_column(const DraftOptions& options) {
-  return options.fields.label.substr(0, options.fields.label.find('='));
-}
-
-}  // namespace
 
 Status read_labels_of_tables(DraftOptions& options) {
   HIPPOCRYPT_TRY(const auto lists, code_lists_of(options));
@@ -199,8 +198,8 @@ Status read_label_names(DraftOptions& options, const Dialogue& user) {
   if (options.name_tables.empty()) return {};
   if (options.task.labels.empty() || !model::is_encoder(options.model)) {
     return Error{Errc::invalid_config,
-                 "--names is for classification with an encoder, or with --model none; a decoder "
-                 "takes --label-names"};
+                 "--names is for written answers, and for classification with an encoder or with "
+                 "--model none; a decoder takes --label-names for its labels"};
   }
   for (const std::string& file : options.name_tables) {
     HIPPOCRYPT_TRY(const auto notices,

@@ -6,6 +6,10 @@
 
 namespace hippocrypt::app {
 
+/// Returns the lists of --names, or none if the options name the labels. Errors: those of
+/// read_code_lists.
+Result<std::vector<task::CodeList>> code_lists_of(const DraftOptions& options);
+
 /// Takes the labels from the tables of --names, unless the options list them. A study has no notes
 /// in which to find them. Errors: those of read_code_lists.
 Status read_labels_of_tables(DraftOptions& options);

@@ -24,12 +24,12 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 11};
+    false, 12};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 bool has_recorded_reading(const task::TaskConfig& task) {
   return task.reading > 1 || !task.input.empty() || !task.input_columns.empty() ||
-         !task.answer_column.empty() || !task.chat_date.empty();
+         !task.answer_column.empty() || !task.chat_date.empty() || !task.answer_values->empty();
 }
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -62,6 +62,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                   {"input_columns", task.input_columns},
                   {"answer_column", task.answer_column}});
   }
+  if (!task.answer_values->empty()) value["answer_values"] = *task.answer_values;
   if (!task.chat_date.empty()) value["chat_date"] = task.chat_date;
   for (const DecodingSetting& setting : decoding_settings()) {
     if (setting.value_in(task.decoding) != setting.value_in({}))
@@ -125,6 +126,7 @@ void read_recorded_reading(const nlohmann::json& value, task::TaskConfig& task) 
   value.at("input").get_to(task.input);
   value.at("input_columns").get_to(task.input_columns);
   value.at("answer_column").get_to(task.answer_column);
+  task.answer_values.edit() = value.value("answer_values", *task.answer_values);
   task.chat_date = value.value("chat_date", task.chat_date);
   require_json(reading_fault(task).key == nullptr);
 }

@@ -54,7 +54,7 @@ struct SettingList {
       found.push_back({name + "." + row.key, value_text(row.field)});
       if (std::holds_alternative<settings::Real>(row.field)) real_keys.push_back(found.back().key);
       if (found.back().key == "task.names" || found.back().key == "task.terms" ||
-          found.back().key == frozen_factor_key)
+          found.back().key == "task.answer_values" || found.back().key == frozen_factor_key)
         fit_into_message(found.back().value);
     }
   }

@@ -119,21 +119,25 @@ def train(config: str | Path | Run | None = None, *, notes: HospitalNotes | None
           runs: str | Path = "runs", on_round: Callable[[Round], None] | None = print_round,
           first_use: bool = False, read_options: ReadOptions | None = None, allow_overlap: bool = False,
           allow_not_private: bool = False, allow_infinite_account: bool = False, internal: bool = False,
-          server: str | Path | None = None, **study: object) -> Run:
+          server: str | Path | None = None, public: bool = False, **study: object) -> Run:
     """Fine-tunes an adapter at one hospital, without a federation, or resumes a run that was stopped.
 
     `notes` is a DataFrame or a path. `hospital` chooses one if `config` names several; without `config`, it names
     the privacy account. With `internal`, the model has no noise, charges nothing and must stay in the hospital;
     `config` may then be a study's run, and Run.own_model compares with it. `server` is the pairing file of a
-    remote blind server. The rest is as for simulate().
+    remote blind server. With `public`, you declare that the notes are public or synthetic: the run has no noise, and
+    a private run may start from it. The rest is as for simulate().
     """
     config = config.folder if isinstance(config, Run) else config
     if server is not None and study:
         study = {"server": server, **study}
     if internal and study:
         study = {"internal": True, "epsilon": "inf", **study}
+    elif public and study:
+        study = {"practice": True, "epsilon": "inf", **study}
     flags = run_flags(resume, runs, study) + consent_flags(allow_not_private, allow_infinite_account)
     flags += ["--internal"] if internal else []
+    flags += ["--public"] if public else []
     if server is not None and not study:
         flags += ["--server", server]
     if hospital is not None and not study:

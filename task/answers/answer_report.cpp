@@ -14,6 +14,7 @@
 #include "task/answers/answer_score.hpp"
 #include "task/answers/answer_task.hpp"
 #include "task/answers/answer_variety.hpp"
+#include "task/answers/field_scores.hpp"
 #include "task/answers/new_numbers.hpp"
 #include "task/notes/windows.hpp"
 #include "task/scoring/judgement.hpp"
@@ -47,8 +48,13 @@ std::string add_answer_estimate(const char* key, const Estimate& score,
 /// Makes the tables of scores. JSON has ROUGE for all answers, but the text only for prose.
 class AnswerTables {
  public:
-  AnswerTables(const Task& task, const ReportInput& input, AnswerKind kind)
-      : task_{task}, input_{input}, is_prose_{kind == AnswerKind::prose} {}
+  AnswerTables(const Task& task, const ReportInput& input, const ScoredModel& detailed)
+      : task_{task},
+        input_{input},
+        is_prose_{answer_kind_of(detailed) == AnswerKind::prose},
+        fields_{task, detailed} {}
+
+  const FieldScores& fields() const { return fields_; }
 
   /// Adds a model's rows, and the same figures to a list in JSON. Returns the model's measure.
   TaskMeasure add(const ScoredModel& model, nlohmann::ordered_json& list) {
@@ -70,6 +76,7 @@ class AnswerTables {
     entry["exact_matches"] = content.exact_matches;
     if (content.valid_json) entry["valid_json"] = *content.valid_json;
     if (input_.findings) add_findings(model.name, count_findings(*input_.findings, model), entry);
+    fields_.add(model, entry);
     list.push_back(std::move(entry));
     return measure;
   }
@@ -83,6 +90,7 @@ class AnswerTables {
     } else {
       text += items_.str();
     }
+    text += fields_.text();
     if (input_.findings) text += "\nFindings of the list\n\n" + findings_.str();
     return text + '\n';
   }
@@ -112,6 +120,7 @@ class AnswerTables {
   const Task& task_;
   const ReportInput& input_;
   bool is_prose_;
+  FieldScores fields_;
   TextTable items_{
       {{"answers of"}, {"F1 of items", Align::right}, {"exact matches", Align::right}}};
   TextTable rouge_{{{"answers of"},
@@ -148,9 +157,11 @@ Result<ScoredModel> answers_in_table(const Task& task, const ReportInput& input,
   HIPPOCRYPT_TRY(Documents documents, task.known_documents(input.scored.notes, input.request.task));
   ScoredModel model{input.request, std::move(documents), {}, "predictions"};
   model.request.answer_kind = answer_kind_of(model);
-  for (const Document& one : model.documents)
-    model.predictions.push_back(
-        {.answer = notes::with_line_feeds(without_outer_spaces(answers[one.note]))});
+  const AnswerForm form{input.request.task};
+  for (const Document& one : model.documents) {
+    const std::string answer = notes::with_line_feeds(without_outer_spaces(answers[one.note]));
+    model.predictions.push_back({.answer = form.as_listed(answer)});
+  }
   return model;
 }
 
@@ -200,7 +211,7 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
   const ScoredModel& detailed = models.at(input.detailed);
   const AnswerKind kind = answer_kind_of(detailed);
   Report out{{{"version", report_version}, {"measure", answer_measure_name(kind)}}};
-  AnswerTables tables{*this, input, kind};
+  AnswerTables tables{*this, input, detailed};
   std::vector<TaskMeasure> others;
   for (const ScoredModel& baseline : baselines(detailed))
     others.push_back(tables.add(baseline, out.json["baselines"]));
@@ -227,6 +238,10 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
   }
   out.text += tables.explanation();
   add_answer_details(detailed, input, out);
+  if (const std::size_t unlisted = tables.fields().unlisted_references(); unlisted > 0) {
+    out.json["unlisted_references"] = unlisted;
+    out.text += fmt::format("References with a value that the lists lack: {}\n", unlisted);
+  }
   return out;
 }
 

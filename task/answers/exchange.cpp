@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/trim.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/example.hpp"
 #include "task/notes/windows.hpp"
 
@@ -18,6 +19,8 @@ std::vector<notes::Turn> turns_of(const notes::Note& note, const TaskConfig& tas
   for (notes::Turn& turn : turns) {
     if (task.reading > 1) turn.text = std::string{after_byte_order_mark(turn.text)};
     turn.text = notes::with_line_feeds(without_outer_spaces(turn.text));
+    if (turn.role == notes::Role::assistant && !task.answer_values->empty())
+      turn.text = AnswerForm{task}.as_listed(turn.text);
   }
   return turns;
 }

@@ -20,7 +20,8 @@ struct Exchange {
 };
 
 /// Returns the turns of a conversation, the two of a pair, or a plain text as the user's turn.
-/// Their texts have line feeds, and no outer white space.
+/// Their texts have line feeds, and no outer white space. Answers spell each value as its list
+/// names it.
 std::vector<notes::Turn> turns_of(const notes::Note& note, const TaskConfig& task);
 
 /// Returns the note's last question with its last learned answer. `asked` is empty if the question

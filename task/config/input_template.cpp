@@ -5,6 +5,7 @@
 #include "base/iso_date.hpp"
 #include "base/placeholders.hpp"
 #include "base/utf8.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::task {
@@ -40,6 +41,8 @@ PublicTextFault reading_fault(const TaskConfig& task) {
       (answer.size() > most_template_bytes || valid_utf8_prefix(answer) != answer.size() ||
        !std::ranges::all_of(columns_named_by(answer), is_task_value)))
     return {"answer_column", "must be the name of a column, or a template of such names"};
+  if (std::string fault = answer_value_fault(task); !fault.empty())
+    return {"answer_values", std::move(fault)};
   if (!task.chat_date.empty() && !parse_iso_date(task.chat_date))
     return {"chat_date", "must be a date such as 2027-01-31"};
   return {};

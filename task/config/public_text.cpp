@@ -22,6 +22,7 @@ std::vector<PublicList> public_lists(const TaskConfig& task) {
                                 {"input", "input template", one(task.input)},
                                 {"input_columns", "column name", task.input_columns},
                                 {"answer_column", "column name", one(task.answer_column)},
+                                {"answer_values", "value", *task.answer_values},
                                 {"example_inputs", "example", task.example_inputs},
                                 {"example_answers", "example", task.example_answers}};
   std::erase_if(lists, [](const PublicList& list) { return list.texts.empty(); });

@@ -111,6 +111,8 @@ struct TaskConfig {
   std::string input = {};     ///< composes {text} of columns, as in "{indication} {findings}"
   std::vector<std::string> input_columns = {};  ///< as `init` has found them; empty: unknown
   std::string answer_column = {};
+  /// The valid values of an answer's fields (task/config/answer_form.hpp); empty: any text.
+  SharedList answer_values = {};
   Decoding decoding = {};  ///< of the task generation
 
   /// Returns whether the head has name features, and so gives evidence for its answers.

@@ -145,7 +145,7 @@ const TaskType& generation_type() {
       .has_free_answers = true,
       .keys = with_decoding_keys({"instruction", "format", "chat_date", "max_answer_tokens",
                                   "example_inputs", "example_answers", "reading", "input",
-                                  "input_columns", "answer_column"}),
+                                  "input_columns", "answer_column", "answer_values"}),
       .recipe = {.has_answer_rules = true, .weighs_answers = true},
       .command = "generate",
       .no_answers =

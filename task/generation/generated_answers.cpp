@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "model/transformer/decoder.hpp"
 #include "task/answers/answer_task.hpp"
 #include "task/answers/quotes.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/tasks.hpp"
@@ -85,13 +87,38 @@ WritingOptions table_writing(const Request& request) {
   options.side_by_side = request.batch;
   options.shares_beginning = request.remembers_windows;
   options.seeds_by_prompt = true;
+  if (!request.task.answer_values->empty()) options.logprobs = 0;
   return options;
+}
+
+/// Multiplies the probabilities of each field's tokens, among which is the one that ends it. They
+/// are the model's own, so a value that the lists have forced has a low confidence.
+std::vector<double> field_confidences(const AnswerForm& form, const model::Tokenizer& tokenizer,
+                                      std::span<const model::TokenScore> scores) {
+  if (scores.empty()) return {};
+  std::string text;
+  std::vector<std::size_t> ends;
+  for (const model::TokenScore& score : scores) {
+    text += tokenizer.parts().tokens.at(score.chosen.token);
+    ends.push_back(text.size());
+  }
+  const std::vector<AnswerPart> parts = form.split(text);
+  std::vector<double> confidences(parts.size(), 1);
+  for (std::size_t i = 0, field = 0; i < scores.size(); ++i) {
+    while (field + 1 < parts.size() && parts[field + 1].begin < ends[i]) ++field;
+    confidences[field] *= std::exp(double{scores[i].chosen.logprob});
+  }
+  // The token that has ended the answer early has also left the other fields blank.
+  for (std::size_t field = 1; field < parts.size(); ++field) {
+    if (parts[field].begin >= text.size()) confidences[field] = confidences[field - 1];
+  }
+  return confidences;
 }
 
 class AnswerWriter final : public Predictor {
  public:
   AnswerWriter(TaskModel& model, const Request& request)
-      : writer_{model, request.task}, options_{table_writing(request)} {}
+      : writer_{model, request.task}, options_{table_writing(request)}, form_{request.task} {}
 
   TextWriter* writer() override { return &writer_; }
 
@@ -118,12 +145,14 @@ class AnswerWriter final : public Predictor {
     for (std::size_t i = 0; i < written.size(); ++i) {
       if (written[i].ended_by(model::FinishReason::interrupted))
         return Error{Errc::cancelled, "stopped before the last note"};
-      *open[i] = {.windows = 1,
-                  .is_cut_short = written[i].is_cut(),
-                  .answer = written[i].generation.text(),
-                  .is_input_cut = prompts[i].is_cut,
-                  .is_loop_cut = written[i].ended_by(model::FinishReason::loop),
-                  .before_quotes = written[i].before_quotes};
+      *open[i] = {
+          .windows = 1,
+          .is_cut_short = written[i].is_cut(),
+          .answer = written[i].generation.text(),
+          .is_input_cut = prompts[i].is_cut,
+          .is_loop_cut = written[i].ended_by(model::FinishReason::loop),
+          .before_quotes = written[i].before_quotes,
+          .field_confidences = field_confidences(form_, codec.tokenizer, written[i].scores)};
     }
     return predictions;
   }
@@ -131,6 +160,7 @@ class AnswerWriter final : public Predictor {
  private:
   TextWriter writer_;
   WritingOptions options_;
+  AnswerForm form_;
 };
 
 /// Returns how a model that has learned `own` is asked. The flags give the prompt of a model that

@@ -11,6 +11,7 @@
 #include "base/sha256.hpp"
 #include "model/inference/json_schema.hpp"
 #include "model/transformer/decoder.hpp"
+#include "task/generation/answer_constraint.hpp"
 #include "task/generation/quote_lines.hpp"
 #include "task/generation/text_stream.hpp"
 
@@ -157,6 +158,17 @@ Result<std::shared_ptr<model::TokenFilter>> TextWriter::filter_of(const WritingO
   return filter;
 }
 
+/// A caller's schema replaces the task's lists, which do not hold for raw text either.
+Result<std::shared_ptr<model::TokenFilter>> TextWriter::filter_for(std::span<const Prompt> prompts,
+                                                                   const WritingOptions& options) {
+  HIPPOCRYPT_TRY(auto filter, filter_of(options));
+  if (filter || codec_.task.answer_values->empty() ||
+      !std::ranges::all_of(prompts, &Prompt::wants_answer))
+    return filter;
+  return std::make_shared<model::TokenFilter>(
+      codec_.tokenizer, answer_automaton(AnswerForm{codec_.task}), stop_tokens_);
+}
+
 Result<model::GenerationCall> TextWriter::call_of(std::span<const Prompt> prompts,
                                                   const WritingOptions& options,
                                                   model::TokenFilter* filter) const {
@@ -200,7 +212,7 @@ Result<model::GenerationCall> TextWriter::call_of(std::span<const Prompt> prompt
 
 Status TextWriter::check(std::span<const Prompt> prompts, const WritingOptions& options) {
   HIPPOCRYPT_TRY_VOID(call_of(prompts, options, nullptr));
-  HIPPOCRYPT_TRY(const auto filter, filter_of(options));
+  HIPPOCRYPT_TRY(const auto filter, filter_for(prompts, options));
   if (!filter) return {};
   std::size_t room = options.max_tokens;
   for (const Prompt& prompt : prompts)
@@ -213,10 +225,10 @@ Status TextWriter::check(std::span<const Prompt> prompts, const WritingOptions& 
 
 Result<std::vector<WrittenText>> TextWriter::write(std::span<const Prompt> prompts,
                                                    const WritingOptions& options) {
-  HIPPOCRYPT_TRY(const auto filter, filter_of(options));
+  HIPPOCRYPT_TRY(const auto filter, filter_for(prompts, options));
   HIPPOCRYPT_TRY(model::GenerationCall call, call_of(prompts, options, filter.get()));
   OpenTexts open{options};
-  // A quote would break a schema.
+  // A quote would break a schema or the lists.
   const model::SentenceSelector selector = filter ? model::SentenceSelector{} : model_.selector();
   std::vector<SelectedSentences> selected;
   for (std::size_t i = 0; i < prompts.size(); ++i) {

@@ -69,6 +69,8 @@ class TextWriter {
   model::EngineCounts counts() const { return engine_.counts(); }
 
  private:
+  Result<std::shared_ptr<model::TokenFilter>> filter_for(std::span<const Prompt> prompts,
+                                                         const WritingOptions& options);
   Result<model::GenerationCall> call_of(std::span<const Prompt> prompts,
                                         const WritingOptions& options,
                                         model::TokenFilter* filter) const;

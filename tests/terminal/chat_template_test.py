@@ -46,7 +46,7 @@ class ChatTemplate(ProgramTest):
         self.assertIn("01 March 2026<|im_start|>user", self.exported_prompt("second"))
 
         record = self.folder / "runs/first/adapter/adapter_record.json"
-        self.assertEqual(json.loads(record.read_text())["version"], 11)
+        self.assertEqual(json.loads(record.read_text())["version"], 12)
         shutil.copy(SOURCE / "tests/terminal/adapter_record_10.json", record)
         record.with_name("chat_template.jinja").unlink()  # The release that wrote this record stored no prompt.
         self.assertIn("02 January 2027<|im_start|>system", self.exported_prompt("first"))

@@ -4,7 +4,6 @@ import csv
 import runpy
 from collections import defaultdict
 from pathlib import Path
-from typing import Any
 
 import torch
 
@@ -32,7 +31,7 @@ def moved(parameters: list[torch.Tensor]) -> tuple[torch.Tensor, ...]:
     return torch.cat([features, bias_scale * bias + 0.2 * linear_bias], 1), scales * of_inputs, 0.6 * of_neighbours
 
 
-def weights_of(model: Any) -> tuple[torch.Tensor, ...]:
+def weights_of(model: object) -> tuple[torch.Tensor, ...]:
     values = torch.tensor(model.tensors["head.names"])
     of_labels = values[:(width + 1) * size].view(size, width + 1).clone()
     of_labels[:, width] += torch.tensor(model.linear_logits(()))

@@ -105,6 +105,7 @@ struct NoteTableWriter {
       text += fmt::format(" {} {} {}", to_string(task.format), task.max_answer_tokens,
                           task.instruction);
     text += task.chat_date + decoding_text(task.decoding) + pipeline.request().json_schema;
+    if (!task.answer_values->empty()) text += fmt::format(" {}", *task.answer_values);
     if (task.decoding.samples()) text += fmt::format(" {}", pipeline.request().seed);
     if (task.has_examples())
       text += fmt::format(" {} {}", task.example_inputs, task.example_answers);

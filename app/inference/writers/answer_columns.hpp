@@ -4,12 +4,44 @@
 #include "clinical/writers/label_columns.hpp"
 #include "task/answers/new_numbers.hpp"
 #include "task/answers/new_words.hpp"
+#include "task/config/answer_form.hpp"
 
 namespace hippocrypt::app {
 
 inline std::vector<std::string> new_numbers_of(const NoteResult& result,
                                                const task::TaskConfig& task) {
   return task::new_numbers(result.answer, task::last_exchange(*result.note, task).asked);
+}
+
+/// Adds each field's value, and with lists its code and its confidence. A name that the table
+/// already has is left out, such as that of a single field "answer".
+inline void add_answer_fields(const task::TaskConfig& task, std::vector<LabelColumn>& columns) {
+  constexpr const char* text = R"({"type": "string", "nullable": true})";
+  constexpr const char* number = R"({"type": "number", "nullable": true})";
+  const auto add = [&columns](LabelColumn column) {
+    if (!std::ranges::contains(columns, column.name, &LabelColumn::name) &&
+        column.name != "patient" && column.name != "note")
+      columns.push_back(std::move(column));
+  };
+  const auto form = std::make_shared<const task::AnswerForm>(task);
+  for (std::size_t f = 0; f < form->fields().size(); ++f) {
+    const task::AnswerField& field = form->fields()[f];
+    add({field.name, text, [form, f](const NoteResult& one) {
+           const std::string_view value = form->split(one.answer)[f].text;
+           return value.empty() ? Cell{} : Cell(value);
+         }});
+    if (field.has_codes()) {
+      add({field.name + "_code", text, [form, f](const NoteResult& one) {
+             const auto* value = form->fields()[f].find(form->split(one.answer)[f].text);
+             return value == nullptr || value->code.empty() ? Cell{} : Cell(value->code);
+           }});
+    }
+    if (field.values.empty()) continue;
+    add({field.name + "_confidence", number, [f](const NoteResult& one) {
+           const std::vector<double>& all = one.field_confidences;
+           return all.empty() ? Cell{} : Cell(as_in_table(all[f]));
+         }});
+  }
 }
 
 inline std::vector<LabelColumn> answer_columns(const task::TaskConfig& task) {

@@ -15,6 +15,7 @@ ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
       mark_{options.mark.value_or(pipeline.models().row_mark())} {
   if (pipeline.writer() != nullptr) {
     of_answers_ = answer_columns(task_);
+    if (pipeline.request().json_schema.empty()) add_answer_fields(task_, of_answers_);
     for (const LabelColumn& column : of_answers_) names_.push_back(column.name);
   } else if (pipeline.classifies()) {
     if (per_window_) names_ = {"begin", "end", "tokens"};

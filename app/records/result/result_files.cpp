@@ -14,6 +14,7 @@
 #include "model/files/selector_file.hpp"
 #include "privacy/statement/lay_summary.hpp"
 #include "privacy/statement/spending.hpp"
+#include "task/config/answer_grammar.hpp"
 #include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
@@ -79,6 +80,11 @@ Status write_adapter_card(const SharedResult& result, const std::filesystem::pat
   if (result.prompt) {
     HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "chat_template.jinja",
                                               as_bytes(result.prompt->chat_template), readers));
+  }
+  if (!result.record.task.answer_values->empty()) {
+    const std::string grammar = answer_grammar(task::AnswerForm{result.record.task});
+    HIPPOCRYPT_TRY_VOID(
+        write_file_atomically(folder / task::answer_grammar_file, as_bytes(grammar), readers));
   }
   return write_file_atomically(folder / "README.md", as_bytes(model_card(result)), readers);
 }

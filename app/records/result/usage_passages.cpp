@@ -258,6 +258,16 @@ Passage export_lines() {
           .code = "hippocrypt adapter export --model BASE --adapter ADAPTER --peft FOLDER"};
 }
 
+Passage grammar_passage() {
+  return {.heading = "Valid values",
+          .paragraphs = {"Hippocrypt writes only the listed values. Other software needs their "
+                         "grammar for that, which is answer.gbnf in this folder. Add its text to "
+                         "each request, in the first way for llama.cpp and the second for vLLM. "
+                         "The lines for transformers and Ollama can write other values."},
+          .code = R"({"grammar": TEXT}
+{"structured_outputs": {"grammar": TEXT}})"};
+}
+
 constexpr const char* tied_output_remark =
     "This adapter changes the output matrix (lm_head), which the base model shares with its "
     "embeddings. Merge it with hippocrypt merge, because PEFT's merge_and_unload would change the "
@@ -311,6 +321,7 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
       is_activated ? task::OtherSoftware::activated_peft : task::OtherSoftware::transformers;
   if (task.writes_answers()) {
     passages.push_back(answer_prompt_passage(task));
+    if (!task.answer_values->empty()) passages.push_back(grammar_passage());
     passages.push_back(prompt
                            ? transformers_lines(task, base_model, in_peft,
                                                 card_written_answer_lines(task, *prompt, in_peft))

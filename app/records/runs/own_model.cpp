@@ -29,6 +29,8 @@ void compared_model_fields(const Field& field, Model& model) {
 
 const char* compared_title(const ComparedModel& model) {
   if (model.name == "study") return "the study's model";
+  if (model.name == "start") return "the public start";
+  if (model.name == "names") return "the names alone";
   return model.name == "alone" ? "our own alone" : "our own from the study";
 }
 
@@ -36,15 +38,31 @@ bool is_clear(const OwnModelComparison& result, const ComparedModel& model) {
   return task::ScoreGain{model.gain_low, model.gain_high, result.patients}.is_clear();
 }
 
+/// The study's model also knows the other hospitals' cases, which these patients cannot show.
+bool is_tie_with_study(const OwnModelComparison& result, const ComparedModel& model) {
+  constexpr double least_useful_gain = 0.01;
+  return model.name == "study" && !is_clear(result, model) && model.gain < least_useful_gain;
+}
+
+/// Compares with the best model that the hospital has without joining.
 std::string joining_sentence(const OwnModelComparison& result, const ComparedModel& alone) {
-  if (!is_clear(result, alone)) return "These patients do not show whether joining has paid.";
-  return fmt::format("Joining has {}: the own model is {:.1f} points {} than one trained alone.",
-                     alone.gain > 0 ? "paid" : "not paid here", 100 * std::abs(alone.gain),
-                     alone.gain > 0 ? "better" : "worse");
+  const bool is_free_better = result.free && result.free->value > alone.value;
+  const ComparedModel& best = is_free_better ? *result.free : alone;
+  if (!is_clear(result, best)) return "These patients do not show whether joining has paid.";
+  return fmt::format("Joining has {}: the own model is {:.1f} points {} than {}.",
+                     best.gain > 0 ? "paid" : "not paid here", 100 * std::abs(best.gain),
+                     best.gain > 0 ? "better" : "worse",
+                     is_free_better ? compared_title(best) : "one trained alone");
 }
 
 std::string recommendation_of(const OwnModelComparison& result) {
   const ComparedModel& best = result.recommended();
+  if (is_tie_with_study(result, best)) {
+    return fmt::format(
+        "Our own model gains less than 1 point on the study's, and may have forgotten the other "
+        "hospitals' cases. Use the study's model: --run {}",
+        best.run);
+  }
   std::vector<std::string> close;
   for (const ComparedModel& model : result.models) {
     if (model.name != "own" && !is_clear(result, model)) close.emplace_back(compared_title(model));
@@ -61,6 +79,7 @@ std::string recommendation_of(const OwnModelComparison& result) {
 
 const ComparedModel& OwnModelComparison::recommended() const {
   return *std::ranges::min_element(models, {}, [this](const ComparedModel& model) {
+    if (is_tie_with_study(*this, model)) return 0.0;  // It stands before the own model.
     return model.name == "own" || is_clear(*this, model) ? model.gain : 1.0;
   });
 }
@@ -70,7 +89,9 @@ privacy::Passage OwnModelComparison::passage() const {
                                     measure, notes, patients)};
   text.heading.front() = static_cast<char>(std::toupper(text.heading.front()));
   text.table.push_back({"model", measure, "gain of our own from the study"});
-  for (const ComparedModel& model : models) {
+  std::vector<ComparedModel> rows = models;
+  if (free) rows.insert(rows.begin(), *free);
+  for (const ComparedModel& model : rows) {
     text.table.push_back({compared_title(model),
                           fmt::format("{:.1f} % ({:.1f} to {:.1f})", 100 * model.value,
                                       100 * model.low, 100 * model.high),
@@ -96,6 +117,7 @@ nlohmann::ordered_json OwnModelComparison::json() const {
                                {"sentences", text.paragraphs}};
   for (const ComparedModel& model : models)
     compared_model_fields(federation::JsonFieldWriter{value["models"].emplace_back()}, model);
+  if (free) compared_model_fields(federation::JsonFieldWriter{value["free"]}, *free);
   return value;
 }
 
@@ -109,6 +131,8 @@ Result<std::optional<OwnModelComparison>> load_own_model(const std::filesystem::
     OwnModelComparison result{value.at("measure"), value.at("notes"), value.at("patients")};
     for (const nlohmann::json& entry : value.at("models"))
       compared_model_fields(federation::JsonFieldReader{entry}, result.models.emplace_back());
+    if (value.contains("free"))
+      compared_model_fields(federation::JsonFieldReader{value["free"]}, result.free.emplace());
     federation::require_json(!result.models.empty());
     return result;
   };

@@ -14,7 +14,7 @@ namespace hippocrypt::app {
 inline constexpr const char* own_model_file = "own_model.json";
 
 struct ComparedModel {
-  std::string name;  ///< "study", "alone" or "own"
+  std::string name;  ///< "study", "alone" or "own"; "start" or "names" for a free one
   std::string run;
   double value = 0, low = 0, high = 0;
   /// These give what the own model gains over this one, with a paired 95 % interval.
@@ -25,6 +25,8 @@ struct OwnModelComparison {
   std::string measure;
   std::uint64_t notes = 0, patients = 0;
   std::vector<ComparedModel> models = {};  ///< The own model comes last.
+  /// Is what the hospital has without any training: a public start, or the labels' names.
+  std::optional<ComparedModel> free = {};
 
   const ComparedModel& recommended() const;
   /// Returns the table, followed by the recommendation.

@@ -19,7 +19,11 @@ function tableChoice(answers, key, title, purpose) {
 }
 
 export const labelNames = (answers) => tableChoice(answers, "names", "Names of the labels (optional)",
-  "Labels are learned better if the model knows what notes call them. Give a table with the columns field, value and name, or a terminology. The names become public.");
+  "Give a published list with the columns field, code and name, and all its values become labels. Labels are also learned better if the model "
+  + "knows what notes call them, from a table with the columns field, value and name, or from a terminology. The names become public.");
+
+export const answerValues = (answers) => tableChoice(answers, "names", "Valid values of the answers (optional)",
+  "If the answers are codes, give their published list, with the columns field, code and name. The model then writes only those values. The list becomes public.");
 
 export const promptExamples = (answers) => tableChoice(answers, "examples", "Examples for a decoder (optional)",
   "About three examples in the prompt show a decoder its task, and cost no epsilon. Give a table with the columns input and answer, "

@@ -2,7 +2,7 @@
 
 import { hospitalQuestion } from "./accounts.js";
 import { button, checkbox, choice, element, field, fill, hint, paragraph, part, problem, row, textBox } from "./elements.js";
-import { labelNames, promptExamples } from "./public_tables.js";
+import { answerValues, labelNames, promptExamples } from "./public_tables.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
 import { optionFields } from "./options.js";
@@ -128,11 +128,13 @@ function remoteServer(answers) {
 function modelStep(answers, allow) {
   const writesText = ["text", "generation"].includes(answers.task || answers.recognised);
   const hasLabels = (answers.task || answers.recognised) === "classification";
+  const hasAnswers = (answers.task || answers.recognised) === "generation";
   const hasFields = answers.hasFields && hasLabels;
   const takesExamples = !hasFields && ["generation", "extraction", "classification"].includes(answers.task || answers.recognised);
   if (!takesExamples) answers.examples = "";
   answers.activated = false; // The last step offers it again, if the task and the model allow it.
-  if (!hasLabels) Object.assign(answers, { names: "", model: answers.model === "none" ? "" : answers.model });
+  if (!hasLabels && !hasAnswers) answers.names = "";
+  if (!hasLabels && answers.model === "none") answers.model = "";
   // Real patients' budgets are spent on the toy model only if the user chooses it.
   const suggestsToy = answers.notes.every(isInvented) || (writesText && answers.practice);
   if (answers.suggestedToy && !suggestsToy && answers.model === "data/model") answers.model = "";
@@ -140,7 +142,8 @@ function modelStep(answers, allow) {
   answers.suggestedToy = suggestsToy;
   return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),
     paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText, hasFields, hasLabels }),
-    hasLabels && labelNames(answers), takesExamples && promptExamples(answers), answers.notes.length === 1 && remoteServer(answers)];
+    hasLabels && labelNames(answers), hasAnswers && answerValues(answers), takesExamples && promptExamples(answers),
+    answers.notes.length === 1 && remoteServer(answers)];
 }
 
 const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and settle any question or message above. Extraction needs annotations or a list of terms."],

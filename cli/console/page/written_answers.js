@@ -32,11 +32,13 @@ const valueScores = {
 export function answerScores({ baselines, models: [base, ...tuned], start, notes, answers }) {
   const shown = base.item_f1 ? valueScores : proseScores;
   const estimate = ({ value, low, high }) => `${percent(value)} (${percent(low)} to ${percent(high)})`;
-  const names = [...Object.values(shown.columns), "Exact matches"];
+  const fields = Object.entries(base.answer_fields ?? {});
+  const names = [...Object.values(shown.columns), ...fields.map(([name, { measure }]) => `${name} (${measure})`), "Exact matches"];
   const columns = [{ name: "Answers of" }, ...names.map((name) => ({ name, css: "number" }))];
   const rowOf = (one) => [
     one.model,
     ...Object.keys(shown.columns).map((key) => estimate(one[key])),
+    ...fields.map(([name]) => estimate(one.answer_fields[name])),
     `${whole(one.exact_matches)} of ${whole(notes)}`];
   const rows = [...baselines, base, ...(start ? [start] : []), ...tuned].map(rowOf);
   return [table(columns, rows, { class: "rows", "aria-label": shown.label }),

@@ -163,6 +163,11 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`generation` only: the column in which `eval` looks for the answers of other notes. A "
        "template such as `{diagnosis}; {plan}` also composes the answers for training",
        "none"},
+      {"answer_values", Values{&config.answer_values.edit()}, Use::result_if_set,
+       "`generation` only: the [valid values](how-to/generation.md#answers-with-fields) of the "
+       "answer's fields, each as `FIELD=VALUE` or `FIELD=VALUE: code=CODE`, at most 10,000. `init` "
+       "takes them from `--names`",
+       "any text"},
       {"example_inputs", Values{&config.example_inputs}, Use::result_if_set,
        "decoders only: the inputs of up to 16 invented, public [few-shot "
        "examples](how-to/examples.md), which stand before every note",

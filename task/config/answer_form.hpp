@@ -1,0 +1,66 @@
+#pragma once
+// The fields of a written answer, and their valid values. A template such as "{harm}; {part}" in
+// task.answer_column gives the fields. Without one, they are those of task.answer_values, with "; "
+// between them.
+
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+
+struct AnswerValue {
+  std::string_view name;       ///< is what a model writes
+  std::string_view code = {};  ///< Notes may have this instead.
+};
+
+struct AnswerField {
+  std::string name;
+  std::string after = {};                ///< separates it from the next field, or ends the answer
+  std::vector<AnswerValue> values = {};  ///< Without any, the field holds free text.
+
+  /// Returns the listed value with this name or code, compared as labels are, or else null.
+  const AnswerValue* find(std::string_view text) const;
+  /// Returns `after` without the white space around its signs. That beside a word belongs to it.
+  std::string_view separator() const;
+  bool has_codes() const;
+};
+
+struct AnswerPart {
+  std::string_view text = {};                  ///< has no outer white space
+  std::size_t begin = std::string_view::npos;  ///< is npos if the answer ends before this field
+};
+
+class AnswerForm {
+ public:
+  explicit AnswerForm(const TaskConfig& task);
+
+  /// Returns none if the answer is one free text, or if nothing tells where its fields end.
+  const std::vector<AnswerField>& fields() const { return fields_; }
+  /// Returns the text before the first field.
+  const std::string& opening() const { return opening_; }
+  /// Returns how an answer ends if all fields behind this one are blank.
+  std::string ending_after(std::size_t field) const;
+
+  /// Returns a part for each field. One ends at its first separator, unless that is within a listed
+  /// value.
+  std::vector<AnswerPart> split(std::string_view answer) const;
+  /// Returns the places of the fields in which the answer has a value that their list lacks.
+  std::vector<std::size_t> unlisted_fields(std::string_view answer) const;
+  /// Returns the answer with the listed name in place of each code or other spelling.
+  std::string as_listed(std::string_view answer) const;
+
+ private:
+  SharedList entries_;  ///< The values point into these.
+  std::string opening_;
+  std::vector<AnswerField> fields_;
+};
+
+/// Returns the fields that a template names, or none for the name of a single column.
+std::vector<std::string> composed_columns(const std::string& answer_column);
+
+/// Returns an entry of task.answer_values.
+std::string answer_value_entry(std::string_view field, AnswerValue value);
+
+/// Returns what is wrong with task.answer_values, or nothing.
+std::string answer_value_fault(const TaskConfig& task);
+
+}  // namespace hippocrypt::task
