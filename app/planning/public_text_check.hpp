@@ -7,6 +7,7 @@
 
 #include "app/planning/notes_source.hpp"
 #include "hippocrypt/notice.hpp"
+#include "task/config/task_config.hpp"
 #include "task/notes/note_file.hpp"
 
 namespace hippocrypt::app {

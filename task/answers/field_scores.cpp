@@ -32,15 +32,17 @@ FieldScores::FieldScores(const Task& task, const ScoredModel& scored)
 void FieldScores::add(const ScoredModel& model, nlohmann::ordered_json& entry) {
   for (std::size_t f = 0; f < kinds_.size(); ++f) {
     const bool is_prose = kinds_[f] == AnswerKind::prose;
-    const Estimate score = measure_of(task_, model, [&](std::size_t i, std::span<double> counts) {
-      const Exchange exchange = last_exchange(*model.documents[i].note, model.request.task);
-      const std::string_view wanted = form_.split(exchange.reference)[f].text;
-      const std::string_view given = form_.split(model.predictions[i].answer)[f].text;
-      const double share = is_prose ? answer_score(AnswerKind::prose, wanted, given)
-                                    : static_cast<double>(label_key(wanted) == label_key(given));
-      counts[0] += share;
-      counts[1] += 1 - share;
-    });
+    const TaskMeasure score =
+        measure_of(task_, model, [&](std::size_t i, std::span<double> counts) {
+          const Exchange exchange = last_exchange(*model.documents[i].note, model.request.task);
+          const std::string_view wanted = form_.split(exchange.reference)[f].text;
+          const std::string_view given = form_.split(model.predictions[i].answer)[f].text;
+          const double share = is_prose
+                                   ? answer_score(AnswerKind::prose, wanted, given)
+                                   : static_cast<double>(label_key(wanted) == label_key(given));
+          counts[0] += share;
+          counts[1] += 1 - share;
+        });
     const std::string& name = form_.fields()[f].name;
     const char* const measure = is_prose ? "ROUGE-L" : "accuracy";
     entry["answer_fields"][name] = {
