@@ -79,9 +79,9 @@ TEST(InheritedSettingsTest, EverySettingOfTheTaskIsComparedUnlessTheNotesGiveIt)
     for (const SettingChange& change : changes)
       EXPECT_TRUE(is_toml_value(change.before)) << change.key;
   }
-  EXPECT_THAT(unnoticed,
-              testing::UnorderedElementsAre("type", "kinds", "terms", "labels", "label_names",
-                                            "fields", "input_columns", "answer_column"));
+  EXPECT_THAT(unnoticed, testing::UnorderedElementsAre("type", "kinds", "terms", "labels",
+                                                       "label_names", "fields", "input_columns",
+                                                       "answer_column", "answer_values"));
 }
 
 }  // namespace

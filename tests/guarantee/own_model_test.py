@@ -62,7 +62,7 @@ class OwnModelTest(FrontEndTest):
         before, = self.accounts()
         command = said.split("next: hippocrypt ")[1].splitlines()[0].split()
         table = self.succeed(*command, *SHORT)
-        for words in ("the study's model", "our own alone", "our own from the study", "too few held-out patients"):
+        for words in ("the study's model", "our own alone", "our own from the study", "Use the study's model"):
             self.assertIn(words, table)
         self.assertEqual(self.accounts(), [before | {"internal_runs": ["study-alone", "study-own"]}])
         file = next(self.folder.glob("**/study-own/own_model.json"))
