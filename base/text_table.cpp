@@ -73,9 +73,13 @@ std::string csv_cell(std::string_view text) {
   return '"' + replace_all(text, "\"", "\"\"") + '"';
 }
 
+bool has_formula_guard(std::string_view cell) {
+  return cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1;
+}
+
 std::vector<std::string> without_formula_guards(std::vector<std::string> cells) {
   for (std::string& cell : cells) {
-    if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
+    if (has_formula_guard(cell)) cell.erase(0, 1);
   }
   return cells;
 }

@@ -42,6 +42,7 @@ std::string csv_cell(std::string_view text);
 /// Text that somebody else has written: an apostrophe goes before one that a spreadsheet would take
 /// for a formula (it begins with =, +, -, @, a tab or a line break).
 std::string csv_text_cell(std::string_view text);
+bool has_formula_guard(std::string_view cell);
 /// Removes those apostrophes from a row that was read again.
 std::vector<std::string> without_formula_guards(std::vector<std::string> cells);
 

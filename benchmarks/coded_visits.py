@@ -28,7 +28,8 @@ def add_visit_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--model", default=MODEL)
     parser.add_argument("--visits", type=int, help="train on only so many")
     parser.add_argument("--every", type=int, default=1, help="score only every n-th development visit")
-    parser.add_argument("--lists", action="store_true", help="allow only the values of neiss/lists.csv")
+    parser.add_argument("--lists", action="store_true", help="allow only the values of neiss/lists.csv, and start on them")
+    parser.add_argument("--patterns", action="store_true", help="also invent that start from neiss/patterns.txt")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a further setting")
 
 
@@ -42,8 +43,10 @@ class Visits:
     def configure(self, name: str, rows: list[Note], *flags: object) -> Path:
         config = Path(f"{name}.toml")
         config.unlink(missing_ok=True)
-        if self.flags.lists:
+        if self.flags.lists or self.flags.patterns:
             flags += ("--names", self.flags.corpora / "neiss/lists.csv")
+        if self.flags.patterns and "--start" not in flags:
+            flags += ("--patterns", self.flags.corpora / "neiss/patterns.txt")
         self.program.run("init", "--output", config, "--notes", write_rows(Path(f"{name}.csv"), rows), *COLUMNS,
                          f"--model={self.flags.model}", f"--instruction={INSTRUCTION}", f"--effort={self.flags.effort}",
                          "--examples", self.flags.corpora / "neiss/examples.csv",

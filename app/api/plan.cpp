@@ -9,12 +9,14 @@
 #include "app/common/scratch_folder.hpp"
 #include "app/common/without_exceptions.hpp"
 #include "app/planning/encoder_plan.hpp"
+#include "app/planning/public_start.hpp"
 #include "app/planning/run_plan.hpp"
 #include "app/settings/document.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/site_config.hpp"
 #include "base/notice_texts.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "hippocrypt/run_options.hpp"
 #include "task/config/head_traits.hpp"
 
 namespace hippocrypt {
@@ -81,13 +83,44 @@ Plan public_plan(const app::RunPlan& forecast) {
   }
   out.warnings = texts_of(federation::setting_warnings(forecast.config));
   out.peak_memory_bytes = forecast.peak_bytes();
-  out.seconds = forecast.run_seconds();
+  out.seconds = forecast.seconds_with_start();
   out.text = app::plan_text(forecast);
   out.summary = app::plan_summary(forecast);
   std::ostringstream text;
   app::print_json(text, app::plan_json(forecast));
   out.json = text.str();
   return out;
+}
+
+Result<app::StartForecast> forecast_start(const app::PublicStart& start,
+                                          const app::PlanInputs& of_run,
+                                          const std::filesystem::path& scratch) {
+  app::PlanInputs inputs;
+  HIPPOCRYPT_TRY(inputs.config, start.config());
+  HIPPOCRYPT_TRY(inputs.server_site, app::load_remote_server(inputs.config));
+  inputs.calibrate = of_run.calibrate;
+  inputs.assumed = of_run.assumed;
+  inputs.stop = of_run.stop;
+  inputs.scratch = scratch;
+  HIPPOCRYPT_TRY(const app::RunPlan plan, app::plan_run(std::move(inputs)));
+  return app::StartForecast{start.pairs, plan.config.lora_steps(), plan.run_seconds(),
+                            plan.peak_bytes()};
+}
+
+/// Plans the run from its public start if that is in the usual folder, and else both.
+Result<Plan> plan_with_start(Config config, const PlanOptions& options, app::PlanInputs inputs,
+                             const std::filesystem::path& scratch) {
+  HIPPOCRYPT_TRY(const auto document, app::Document::load(config.file(), config.overrides()));
+  HIPPOCRYPT_TRY(const auto start,
+                 app::PublicStart::of(document, inputs.config, RunOptions{}.runs));
+  if (start.is_trained()) {
+    HIPPOCRYPT_TRY_VOID(config.set("adapter.start", start.folder.string()));
+    return plan(config, options);
+  }
+  HIPPOCRYPT_TRY(const app::StartForecast first, forecast_start(start, inputs, scratch));
+  HIPPOCRYPT_TRY(auto forecast, app::plan_run(std::move(inputs)));
+  forecast.start = first;
+  return public_plan(forecast);
 }
 
 }  // namespace
@@ -100,6 +133,8 @@ Result<Plan> plan(const Config& config, const PlanOptions& options) {
     std::atomic<bool> stop{false};
     const std::stop_callback on_stop{options.stop, [&stop] { stop = true; }};
     inputs.stop = &stop;
+    if (inputs.config.adapter.awaits_start())
+      return plan_with_start(config, options, std::move(inputs), scratch->next());
     if (app::plans_encoder(inputs)) return app::plan_encoder(std::move(inputs));
     HIPPOCRYPT_TRY(const auto forecast, app::plan_run(std::move(inputs)));
     return public_plan(forecast);

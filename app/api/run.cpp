@@ -9,8 +9,11 @@
 #include "app/records/report/run_report.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/run_result.hpp"
+#include "app/settings/load_config.hpp"
 #include "app/settings/run_lookup.hpp"
+#include "app/training/run_monitor.hpp"
 #include "app/training/start_run.hpp"
+#include "app/training/train_start.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/run_settings.hpp"
 
@@ -55,8 +58,34 @@ Result<app::RunRequest> request_for_options(app::RunKind kind, Config config,
   return request_of(kind, config, options, options.resume);
 }
 
-Result<Run> run_to_end(app::RunKind kind, const Config& config, const RunOptions& options) {
+/// Returns the configuration with its public start as adapter.start, which the run then stores. A
+/// resumed run keeps the start that it began with.
+Result<Config> with_public_start(Config config, const RunOptions& options) {
+  constexpr const char* key = "adapter.start";
+  HIPPOCRYPT_TRY(const auto document, app::Document::load(config.file(), config.overrides()));
+  if (document.find("adapter.public_pairs") == nullptr || document.find(key) != nullptr)
+    return config;
+  if (!options.resume.empty()) {
+    HIPPOCRYPT_TRY(const auto folder, app::find_run_in(options.runs, options.resume));
+    HIPPOCRYPT_TRY(const auto begun, app::document_of_run(folder));
+    if (const auto start = begun.root().at_path(key).value<std::string>())
+      HIPPOCRYPT_TRY_VOID(config.set(key, *start));
+    return config;
+  }
+  const auto with_sources = app::hospitals_of(options.note_sources);
+  HIPPOCRYPT_TRY(const auto awaiting, app::read_config(document, {.notes_of = with_sources}));
+  if (!awaiting.adapter.awaits_start()) return config;
+  HIPPOCRYPT_TRY(const auto start, app::PublicStart::of(document, awaiting, options.runs));
+  ProgressListener silent;
+  ProgressListener& progress = options.monitor != nullptr ? options.monitor->stages() : silent;
+  HIPPOCRYPT_TRY(const auto folder, app::train_start(start, progress, options.stop));
+  HIPPOCRYPT_TRY_VOID(config.set(key, folder.string()));
+  return config;
+}
+
+Result<Run> run_to_end(app::RunKind kind, const Config& given, const RunOptions& options) {
   return app::without_exceptions([&]() -> Result<Run> {
+    HIPPOCRYPT_TRY(const Config config, with_public_start(given, options));
     HIPPOCRYPT_TRY(auto request, request_for_options(kind, config, options));
     const bool counts_first = request.site && !request.site->federation_overrides.empty();
     auto result = app::start_run(std::move(request), options);

@@ -5,6 +5,7 @@
 #include "app/inference/scoring/evaluation.hpp"
 #include "app/inference/scoring/starting_model.hpp"
 #include "app/planning/notes_source.hpp"
+#include "app/planning/public_start.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/trained_notes.hpp"
 #include "app/settings/factor_file.hpp"
@@ -71,28 +72,8 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   // The study may have taken its rules and its prompt from its start.
   if (type_of(study.task).has_key("matching"))
     settings["task"].as_table()->insert("matching", std::int64_t{study.task.matching});
-  if (type_of(study.task).has_key("instruction")) {
-    toml::table& own_task = *settings["task"].as_table();
-    own_task.insert("instruction", study.task.instruction);
-    own_task.insert_or_assign("template", std::string{template_of(study.task)});
-    own_task.insert("input", study.task.input);
-    own_task.insert("reading", std::int64_t{study.task.reading});
-    own_task.insert("chat_date", study.task.chat_date);
-    own_task.insert("format", to_string(study.task.format));
-  }
-  if (study.task.has_examples()) {
-    for (const auto& [key, texts] : {std::pair{"example_inputs", &study.task.example_inputs},
-                                     {"example_answers", &study.task.example_answers}}) {
-      toml::array list;
-      for (const std::string& text : *texts) list.push_back(text);
-      settings["task"].as_table()->insert(key, std::move(list));
-    }
-  }
-  if (!study.task.answer_values->empty()) {
-    toml::array values;
-    for (const std::string& entry : *study.task.answer_values) values.push_back(entry);
-    settings["task"].as_table()->insert("answer_values", std::move(values));
-  }
+  for (const auto& [key, value] : prompt_settings(study.task))
+    settings["task"].as_table()->insert_or_assign(key, value);
   if (const toml::node* engine = shared.find("engine")) settings.insert("engine", *engine);
   if (written.site) {
     HIPPOCRYPT_TRY(const Document site, Document::parse(written.site->text, written.site->path,

@@ -30,7 +30,7 @@ Result<std::string> answer_field_of(const task::CodeList& list, const std::strin
   return column == columns.end() ? std::string{} : *column;
 }
 
-/// A model could never write these answers.
+/// A model learns such values as blanks, so most of them would leave it nothing to learn.
 Status check_answers_are_listed(const task::TaskConfig& task, const task::TaskSurvey& survey,
                                 const Dialogue& user) {
   for (const auto& [field, notes, are_most] : survey.unlisted_answers(task)) {
@@ -41,10 +41,10 @@ Status check_answers_are_listed(const task::TaskConfig& task, const task::TaskSu
                                "--answer '{{diagnosis}}; {{procedure}}'",
                                shown(field))};
     }
-    user.note(Notice::warning(
+    user.note(Notice::info(
         "unlisted_answers",
-        fmt::format("{} answers have a value of '{}' that its list lacks, and that the model will "
-                    "never write; add those that are valid and public to the list",
+        fmt::format("{} answers have a value of '{}' that its list lacks, and teach the model to "
+                    "leave that field blank; add those that are valid and public to the list",
                     notes, shown(field))));
   }
   return {};

@@ -2,9 +2,11 @@
 // How drafting talks to whoever has asked for a configuration.
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "base/progress_listener.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -23,6 +25,7 @@ struct Dialogue {
   OnNotice note;
   /// These take whole lines: what was found in the notes, and what helps with the next question.
   std::function<void(const std::string&)> print, explain;
+  std::shared_ptr<ProgressListener> progress = std::make_shared<ProgressListener>();
 
   void note_all(const std::vector<Notice>& notices) const {
     for (const Notice& notice : notices) note(notice);

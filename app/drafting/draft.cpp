@@ -12,6 +12,7 @@
 #include "app/planning/placement/local_layers.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/planned_count.hpp"
+#include "base/file.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/data/patient_unit.hpp"
 #include "federation/client/features/feature_bounds.hpp"
@@ -57,8 +58,8 @@ Status use_remote_server(DraftOptions& options, const Dialogue& user) {
 void send_notes_once(DraftOptions& options, const Dialogue& user) {
   constexpr std::size_t least_layers = 8;
   const auto shape = model::open_config(options.model);
-  if (!shape || (*shape)->is_encoder() || (*shape)->blocks < least_layers || !options.start.empty())
-    return;
+  const bool has_start = !options.start.empty() || options.plans_start;
+  if (!shape || (*shape)->is_encoder() || (*shape)->blocks < least_layers || has_start) return;
   for (const std::string& setting : options.settings) {
     for (const char* key : {"adapter.blocks", "adapter.start", "training.hidden_states", "engine.",
                             "privacy.dp_forward", "encryption.oracle", "encryption.backend",
@@ -231,6 +232,7 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
   if (derives_patients)
     options.patients = DraftNumber::counted(bound_on(survey.most_patients, options));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(options, user));
+  HIPPOCRYPT_TRY_VOID(plan_public_start(options, user));
   HIPPOCRYPT_TRY_VOID(settle_examples(
       options, options.is_study ? std::vector<NotesSource>{} : sources, is_interview, user));
   exclude_private_weights(options, user.note);
@@ -248,7 +250,15 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
     HIPPOCRYPT_TRY(draft, redraft());
   }
   HIPPOCRYPT_TRY(draft, inherit_task_settings(options, inherited, std::move(draft), redraft, user));
-  return add_measured_settings(options, std::move(draft), open_bounds, redraft, user);
+  HIPPOCRYPT_TRY(draft,
+                 add_measured_settings(options, std::move(draft), open_bounds, redraft, user));
+  return add_public_pairs(options, std::move(draft), redraft, user);
+}
+
+Status Draft::write_invented_pairs() const {
+  const std::filesystem::path& table = config.adapter.public_pairs;
+  if (invented_pairs.empty() || is_there(table)) return {};
+  return write_file_atomically(table, as_bytes(invented_pairs));
 }
 
 }  // namespace hippocrypt::app

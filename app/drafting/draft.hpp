@@ -17,6 +17,10 @@ struct Draft {
   std::string text;  ///< of the file, with comments
   Document document;
   federation::FederationConfig config;
+  std::string invented_pairs = {};  ///< is the table that adapter.public_pairs names, or empty
+
+  /// Keeps a table of that name, which the user may have edited. Errors: io.
+  Status write_invented_pairs() const;
 };
 
 /// Completes the `given` options from their start, the notes and the answers to questions, and adds

@@ -75,10 +75,15 @@ struct DraftOptions {
   std::vector<std::string> name_tables;                ///< files with the names of labels
   std::vector<std::string> term_lists, skipped_terms;  ///< as in ModelOptions
   std::string example_file;
+  std::string public_pairs;  ///< a table, or "none"; if it is empty, pairs may be invented
+  std::string pattern_file;
+  std::string inventor, inventor_url;  ///< the model that invents pairs, and where it is served
 
   // The steps of drafting fill these in.
   std::vector<NotesSource> with_splits;  ///< `notes` with their held-out files, or empty
   std::vector<std::string> frozen_factor;
+  std::vector<std::string> patterns;  ///< the sentences of pattern_file
+  bool plans_start = false;           ///< The run begins with a public start.
   bool measures_weights = true;  ///< It is false if the weights may hold what patients wrote.
 
   /// Returns `settings`, followed by those for which another option stands.

@@ -2,10 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
+
 #include "app/drafting/example_file.hpp"
 #include "app/drafting/steps.hpp"
 #include "app/planning/public_text_check.hpp"
 #include "app/settings/suggest.hpp"
+#include "base/text.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/answer_form.hpp"
 #include "task/config/prompt_examples.hpp"
@@ -51,6 +54,39 @@ void warn_of_kinds_without_example(const task::TaskConfig& task, const Dialogue&
                                         word_list(missing, "or"))));
 }
 
+/// Returns the only listed name that begins with these whole words, as "ladders, other" does with
+/// "ladders". It is empty if there is none, or several.
+std::string_view name_beginning_with(const task::AnswerField& field, std::string_view words) {
+  const std::string key = task::label_key(words);
+  std::vector<std::string_view> names;
+  for (const task::AnswerValue& value : field.values) {
+    const std::string name = task::label_key(value.name);
+    if (name.starts_with(key) && !is_alnum(name[key.size()])) names.push_back(value.name);
+  }
+  return names.size() == 1 ? names.front() : std::string_view{};
+}
+
+/// People type examples, and leave out the rest of a long official name.
+Status spell_examples_as_listed(task::TaskConfig& task) {
+  const task::AnswerForm form{task};
+  for (const auto& [place, answer] : std::views::enumerate(task.example_answers)) {
+    const std::string typed = answer = form.as_listed(answer);
+    const std::vector<task::AnswerPart> parts = form.split(typed);
+    for (const std::size_t field : form.unlisted_fields(typed) | std::views::reverse) {
+      const std::string_view value = parts[field].text;
+      const std::string_view name = name_beginning_with(form.fields()[field], value);
+      if (name.empty()) {
+        return Error{Errc::invalid_config,
+                     fmt::format("example {} has the value '{}', which the list of '{}' lacks; "
+                                 "spell it as the list does",
+                                 place + 1, shown(value), shown(form.fields()[field].name))};
+      }
+      answer.replace(static_cast<std::size_t>(value.data() - typed.data()), value.size(), name);
+    }
+  }
+  return {};
+}
+
 Status read_examples(DraftOptions& options, const std::vector<NotesSource>& own, bool may_ask,
                      const Dialogue& user) {
   task::TaskConfig& task = options.task;
@@ -63,8 +99,7 @@ Status read_examples(DraftOptions& options, const std::vector<NotesSource>& own,
         read_example_file(options.example_file,
                           own.empty() ? notes::ReadOptions{} : own.front().fields, task));
     user.note_all(warnings);
-    const task::AnswerForm form{task};
-    for (std::string& answer : task.example_answers) answer = form.as_listed(answer);
+    HIPPOCRYPT_TRY_VOID(spell_examples_as_listed(task));
   } else if (options.example_file.empty()) {
     const task::TaskConfig given = options.given_task("");
     task.example_inputs = given.example_inputs;
@@ -85,7 +120,7 @@ Status settle_examples(DraftOptions& options, const std::vector<NotesSource>& ow
   const task::TaskConfig given = options.given_task("");
   if (!options.setting("task.instruction").empty()) task.instruction = given.instruction;
   if (!options.setting("task.template").empty()) task.prompt_template = given.prompt_template;
-  ComparedNotes compared{.home = options.charged_home()};
+  ComparedNotes compared{.home = options.charged_home(), .patterns = options.patterns};
   for (const NotesSource& source : own) compared.own.push_back({source});
   HIPPOCRYPT_TRY(const auto warnings, check_public_text(task, task_of_start(options), compared));
   user.note_all(warnings);

@@ -165,6 +165,18 @@ DraftOptionRows rows_of_task(DraftOptions& options) {
        "Sentence that tells a decoder what answer to write, which becomes public"},
       {"examples", "--examples", &options.example_file, "FILE",
        "Table with a few invented inputs and answers for a decoder's prompt, which become public"},
+      {"public_pairs", "--public-pairs", &options.public_pairs, "FILE",
+       "Table of public inputs and answers that a decoder learns first, at no cost in privacy, or "
+       "none; default: pairs that are invented from --names"},
+      {"patterns", "--patterns", &options.pattern_file, "FILE",
+       "Invented sentences for those pairs, one on each line, in which {FIELD} stands for a value "
+       "of --names"},
+      {"inventor", "--inventor", &options.inventor, "MODEL",
+       "Larger chat model that writes those pairs instead; it gets the instruction, the examples "
+       "and the lists, and never a note"},
+      {"inventor_url", "--inventor-url", &options.inventor_url, "URL",
+       "OpenAI-compatible address that serves --inventor, such as http://localhost:8080/v1; its "
+       "key is read from HIPPOCRYPT_INVENTOR_KEY"},
       {"template", "--template", &task.prompt_template, "PROMPT",
        "Prompt, in which {text} stands for the document; for generation it may name columns, as in "
        "'{indication} {findings}'"}};

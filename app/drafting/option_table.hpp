@@ -14,7 +14,8 @@ struct DraftOption {
   const char* key;    ///< in the console's requests
   const char* flags;  ///< with commas between them; the first is the usual one
   std::variant<std::string*, DraftNumber*, std::vector<std::string>*, bool*, std::size_t*> value;
-  /// Names the value in help. The console checks a FILE, PATH, MODEL or DIR before it is opened.
+  /// Names the value in help. The console checks a FILE, PATH, MODEL, DIR or URL before it is
+  /// opened.
   const char* value_name;
   std::string help;
   std::vector<std::string> choices = {};  ///< empty: any text

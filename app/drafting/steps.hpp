@@ -85,6 +85,14 @@ void add_tile_bounds(federation::FederationConfig draft, DraftOptions& options,
 Status settle_examples(DraftOptions& options, const std::vector<NotesSource>& own, bool may_ask,
                        const Dialogue& user);
 
+// public_pairs.cpp
+/// Decides whether the run begins with a public start, and reads the patterns. It must come before
+/// settle_examples, which compares them with the notes.
+Status plan_public_start(DraftOptions& options, const Dialogue& user);
+/// Gives the draft the pairs of that start. Errors: also those of pairs_of_model.
+Result<Draft> add_public_pairs(DraftOptions& options, Draft draft, const Redraft& redraft,
+                               const Dialogue& user);
+
 // partition.cpp
 Status check_partition(const DraftOptions& options);
 /// Divides the patients. It fills in the number of hospitals if that is open, and with

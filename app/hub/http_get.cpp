@@ -105,6 +105,13 @@ void configure_request(const CurlFunctions& curl, CURL* handle, const HttpReques
   if (request.first_byte > 0) {
     curl.set(handle, CURLOPT_RANGE, (std::to_string(request.first_byte) + "-").c_str());
   }
+  if (!request.json.empty()) {
+    // libcurl only reads the list, so that it need not come from curl_slist_append.
+    static std::string content_type = "Content-Type: application/json";
+    static curl_slist headers{content_type.data(), nullptr};
+    curl.set(handle, CURLOPT_HTTPHEADER, &headers);
+    curl.set(handle, CURLOPT_POSTFIELDS, request.json.c_str());
+  }
   if (!request.bearer_token.empty()) {
     curl.set(handle, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
     curl.set(handle, CURLOPT_XOAUTH2_BEARER, request.bearer_token.c_str());

@@ -1,6 +1,6 @@
 #pragma once
-// One HTTP GET through libcurl, which takes proxies from the environment. Redirects are reported
-// and not followed, so that the caller decides who gets its credentials.
+// One HTTP request through libcurl, which takes proxies from the environment. Redirects are
+// reported and not followed, so that the caller decides who gets its credentials.
 
 #include <atomic>
 #include <cstdint>
@@ -31,6 +31,7 @@ struct HttpRequest {
   std::string bearer_token;  ///< An empty token is not sent.
   std::uint64_t first_byte = 0;
   long stall_seconds = 60;  ///< The request fails after so long without a byte.
+  std::string json = {};    ///< is sent with POST, unless it is empty
 };
 
 /// Errors: unavailable (the connection), unsupported (libcurl is missing, or a certificate is not

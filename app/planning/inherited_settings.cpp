@@ -34,7 +34,7 @@ constexpr std::array inheritance_rules{
                     Inherited::never},
     // These are read from the model and the start again.
     InheritanceRule{"model.path model.weight_scale model.matrix_scales model.tokenizer "
-                    "adapter.frozen_factor adapter.invocation_tokens",
+                    "adapter.frozen_factor adapter.invocation_tokens adapter.public_pairs",
                     Inherited::never},
     // These are found in the new notes, and joined with those of the start.
     InheritanceRule{"task.type task.kinds task.labels task.label_names task.fields task.terms "

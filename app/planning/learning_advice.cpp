@@ -49,7 +49,7 @@ std::string remedies(const FederationConfig& config) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
   }
   text += noise_limits(config).remedy;
-  if (config.adapter.start.empty()) {
+  if (config.adapter.start.empty() && !config.adapter.awaits_start()) {
     text += "\n- A start from public notes (`train --public`, adapter.start) costs no epsilon.";
   }
   return text;

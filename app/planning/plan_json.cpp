@@ -35,7 +35,8 @@ ordered_json to_json(const std::optional<federation::AccountCheck>& account) {
 ordered_json time_json(const RunPlan& plan) {
   if (!plan.calibration) return nullptr;
   const Calibration& calibration = *plan.calibration;
-  return {{"run_seconds", or_null(plan.run_seconds())},
+  return {{"run_seconds", or_null(plan.seconds_with_start())},
+          {"start_seconds", or_null(plan.start ? plan.start->seconds : std::nullopt)},
           {"round_seconds", plan.round_seconds(calibration)},
           {"set_up_seconds", calibration.set_up_seconds},
           {"step_seconds", calibration.last_step().seconds},

@@ -186,6 +186,7 @@ std::string machine_text(const RunPlan& plan) {
                                  planned_bytes_text(plan.peak_bytes()), memory_text(plan));
   text += "disk:     " + plan.disk.text() + '\n';
   if (plan.verdict) text += "verdict:  " + plan.verdict->text() + '\n';
+  if (plan.start) text += "start:    " + plan.start->sentence() + '\n';
   if (!plan.calibration) {
     const char* lead = plan.placement ? "only the table's estimate: " : "unknown: ";
     return text + "time:     " + lead + plan.calibration_missing + '\n';
@@ -193,7 +194,7 @@ std::string machine_text(const RunPlan& plan) {
   const Calibration& calibration = *plan.calibration;
   text += fmt::format(
       "time:     {} on this machine's {} processors, including {} of set-up; {} per round\n",
-      duration_text(plan.run_seconds().value_or(0)), plan.processors,
+      duration_text(plan.seconds_with_start().value_or(0)), plan.processors,
       duration_text(calibration.set_up_seconds), duration_text(plan.round_seconds(calibration)));
   text += fmt::format(
       "          measured: {} step{} of one hospital on {} thread{}, {:.3f} s each ({:.3f} s of "

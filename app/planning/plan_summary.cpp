@@ -62,6 +62,16 @@ std::string first_paragraph(const LearningAdvice& advice) {
 
 }  // namespace
 
+std::string StartForecast::sentence() const {
+  std::string text = fmt::format(
+      "A public start first learns {} pairs in {} steps. It costs no privacy budget, and later "
+      "runs reuse it.",
+      pairs, steps);
+  if (seconds)
+    text += fmt::format(" It takes about {} of the time below.", duration_text(*seconds));
+  return text + fmt::format(" It needs {} of memory.", bytes_text(peak_bytes));
+}
+
 std::string traffic_sentence(const RunPlan& plan) {
   const bool has_server = plan.config.encryption.uses_server();
   std::vector<std::string> parts;
@@ -100,7 +110,8 @@ std::string plan_summary(const RunPlan& plan) {
       text += plan_entry("but:", first_paragraph(*found));
   }
   text += privacy_forecast(plan);
-  const auto seconds = plan.run_seconds();
+  if (plan.start) text += plan_entry("start:", plan.start->sentence());
+  const auto seconds = plan.seconds_with_start();
   text += plan_entry("time:", seconds ? "About " + duration_text(*seconds) + " on this machine."
                                       : "It is unknown: " + plan.calibration_missing + '.');
   text += plan_entry(

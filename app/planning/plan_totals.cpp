@@ -113,6 +113,12 @@ std::optional<double> RunPlan::seconds_of(const federation::FederationConfig& ot
          phases.model_steps + evaluations * seconds_for_all(calibration->evaluation);
 }
 
+std::optional<double> RunPlan::seconds_with_start() const {
+  const std::optional<double> own = run_seconds();
+  if (!own || !start) return own;
+  return start->seconds.transform([&own](double seconds) { return seconds + *own; });
+}
+
 std::uint32_t RunPlan::allowed_rounds() const {
   std::uint32_t rounds = 0;
   for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);

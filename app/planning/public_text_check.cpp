@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "app/planning/inherited_settings.hpp"
@@ -249,8 +250,12 @@ Result<std::vector<Notice>> check_public_text(const task::TaskConfig& task,
                                               const task::TaskConfig& of_start,
                                               const ComparedNotes& compared) {
   const bool has_home = !compared.home.empty();
-  PublicTextCheck check{task, new_public_texts(task, of_start, has_home),
-                        compared.searches_for_lists};
+  std::vector<PublicText> texts = new_public_texts(task, of_start, has_home);
+  for (const auto& [place, pattern] : std::views::enumerate(compared.patterns)) {
+    texts.push_back({fmt::format("pattern {}", place + 1), TextRole::example_input, pattern,
+                     task::rouge_words(pattern)});
+  }
+  PublicTextCheck check{task, std::move(texts), compared.searches_for_lists};
   if (check.needs_notes()) {
     HIPPOCRYPT_TRY_VOID(search_exports(compared, check));
     HIPPOCRYPT_TRY_VOID(check.judge_passages());

@@ -24,6 +24,8 @@ struct ComparedNotes {
   std::filesystem::path home = {};
   /// Without it, labels, names and terms need no export to be read.
   bool searches_for_lists = true;
+  /// Pairs are invented from these sentences, which are compared as examples are.
+  std::vector<std::string> patterns = {};
 };
 
 /// Returns the task of a start whose text has already left a hospital. That of a practice run or a

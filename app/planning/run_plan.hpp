@@ -52,6 +52,15 @@ struct PhaseSeconds {
   double preparation = 0, row_steps = 0, model_steps = 0;
 };
 
+/// Describes the public start that must be trained first.
+struct StartForecast {
+  std::uint64_t pairs = 0, steps = 0;
+  std::optional<double> seconds = {};
+  std::uint64_t peak_bytes = 0;
+
+  std::string sentence() const;
+};
+
 struct RunPlan {
   explicit RunPlan(model::ModelConfig of_model) : shape{std::move(of_model)} {}
 
@@ -86,6 +95,7 @@ struct RunPlan {
   std::optional<LearningAdvice> advice;
   std::vector<federation::Partition> partitions;
   privacy::Statement statement;  ///< that the model will have at worst
+  std::optional<StartForecast> start;
 
   bool is_alone() const { return command == PlannedFor::train; }
   /// Returns whether this process holds one hospital, and no other party.
@@ -119,6 +129,7 @@ struct RunPlan {
   std::optional<double> seconds_of(const federation::FederationConfig& other,
                                    std::optional<std::uint32_t> rounds = {}) const;
   std::optional<double> run_seconds() const { return seconds_of(config, allowed_rounds()); }
+  std::optional<double> seconds_with_start() const;
   double round_seconds(const Calibration& timed) const;
   /// Returns the most rounds that a hospital's budget allows.
   std::uint32_t allowed_rounds() const;

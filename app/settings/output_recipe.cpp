@@ -60,7 +60,9 @@ class OutputRecipe : OpenSettings {
   void apply() {
     if (!is_derived("head.output_tokens") && is_default()) {
       set("head.output_tokens", config_.head.output_tokens, usual_output_tokens,
-          "with so many patients, an output adapter learns more than private LoRA");
+          builds_on_lists()
+              ? "it leaves the start's LoRA free of noise"
+              : "with so many patients, an output adapter learns more than private LoRA");
     }
     if (!config_.trains_output()) return;
     take_rounds();
@@ -83,7 +85,15 @@ class OutputRecipe : OpenSettings {
     if (has_lora_settings(document_) ||
         (!is_open("run.rounds") && config_.run.rounds < OutputRounds::fewest))
       return false;
-    return signal() >= least_patients_times_epsilon;
+    return builds_on_lists() || signal() >= least_patients_times_epsilon;
+  }
+
+  /// With listed values, the start writes the answers already, and noise on its LoRA could undo
+  /// that.
+  bool builds_on_lists() const {
+    const federation::AdapterConfig& adapter = config_.adapter;
+    return !config_.task.answer_values->empty() &&
+           (!adapter.start.empty() || adapter.awaits_start());
   }
 
   void take_rounds() {

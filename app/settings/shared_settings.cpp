@@ -20,7 +20,8 @@ namespace {
 constexpr std::array own_path_keys{
     std::pair{"privacy", "ledger_home"},    std::pair{"training", "cache"},
     std::pair{"evaluation", "terminology"}, std::pair{"evaluation", "assertion"},
-    std::pair{"server", "hint_cache"},      std::pair{"training", "reuse_hidden_states"}};
+    std::pair{"server", "hint_cache"},      std::pair{"training", "reuse_hidden_states"},
+    std::pair{"adapter", "public_pairs"}};
 
 std::string toml_key(std::string_view key) {
   const bool is_bare = is_plain_name(key) && key.find('.') == std::string_view::npos;

@@ -15,6 +15,7 @@
 #include "app/settings/site_config.hpp"
 #include "app/study/limits.hpp"
 #include "app/study/next_run.hpp"
+#include "app/training/train_start.hpp"
 #include "base/file.hpp"
 #include "base/net/provision/authority.hpp"
 #include "base/plain_name.hpp"
@@ -57,6 +58,7 @@ Result<federation::FederationConfig> fill_invitation(const Document& document,
   invitation.settings = toml_file_text(shared_settings(document.root()));
   HIPPOCRYPT_TRY_VOID(invited_settings(invitation));
   HIPPOCRYPT_TRY(invitation.model_fingerprint, study_model_fingerprint(config));
+  HIPPOCRYPT_TRY(invitation.start_files, carry_start(config));
   return config;
 }
 
@@ -181,6 +183,17 @@ Status announce_start(const StudyStart& start, const std::filesystem::path& sett
   return federation::AgreedStart::announced(settings_file).keep(start.history);
 }
 
+/// Trains the draft's public start, and makes it the start of the study.
+Status train_start_of_study(const CoordinatorFolder& folder, Draft& draft,
+                            ProgressListener& progress) {
+  HIPPOCRYPT_TRY_VOID(draft.write_invented_pairs());
+  HIPPOCRYPT_TRY(const auto start,
+                 PublicStart::of(draft.document, draft.config, folder.root / "runs"));
+  HIPPOCRYPT_TRY(const auto trained, train_start(start, progress));
+  draft.document.remove("adapter.public_pairs");
+  return draft.document.apply("adapter.start=" + toml_string(trained.string()));
+}
+
 /// Returns the coordinator's settings after the change.
 Result<Document> changed_study(const federation::SiteFile& site, const StudyChange& change) {
   HIPPOCRYPT_TRY(const Document present, Document::load(site.federation, {}));
@@ -248,10 +261,14 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   if (study.setting("run.name").empty())
     study.settings.push_back("run.name=" + toml_string(study.name));
   NotesSurvey none;
-  HIPPOCRYPT_TRY(const Draft draft, draft_config(study, user, none));
+  HIPPOCRYPT_TRY(Draft draft, draft_config(study, user, none));
   const Document& document = draft.document;
   HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
   HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config, true));
+  if (config.adapter.awaits_start()) {
+    HIPPOCRYPT_TRY_VOID(train_start_of_study(folder, draft, *user.progress));
+    HIPPOCRYPT_TRY(config, fill_invitation(document, invitation));
+  }
   SystemRandom random;
   HIPPOCRYPT_TRY(const auto authority,
                  net::Authority::create(folder.authority(), study.name, study.days, now, random));
@@ -271,6 +288,11 @@ Result<Invited> update_study(const CoordinatorFolder& folder, const StudyChange&
   HIPPOCRYPT_TRY(const auto site, load_site(folder.site_file(), {}));
   HIPPOCRYPT_TRY(const Document next, changed_study(site, change));
   HIPPOCRYPT_TRY(auto config, fill_invitation(next, invitation));
+  if (config.adapter.awaits_start()) {
+    return next.problem("adapter.public_pairs",
+                        "only `study create` trains a study's start; train it with `train "
+                        "--public`, and name it in adapter.start");
+  }
   HIPPOCRYPT_TRY_VOID(check_run_is_new(site, config));
   // Approving and revoking change no setting, and must work whatever the settings are.
   if (!change.overrides.empty() || !change.hospitals.empty())

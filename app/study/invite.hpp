@@ -59,8 +59,8 @@ struct StudyChange {
   std::string from_adapter = {};            ///< as choose_start takes it
 };
 
-/// Checks everything before it writes anything. Errors: invalid_config, io, those of draft_config
-/// and check_run_fits_limits.
+/// Checks everything before it writes anything, and trains a public start before the study exists.
+/// Errors: invalid_config, io, those of draft_config, check_run_fits_limits and train_start.
 Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now,
                              const Dialogue& user);
 

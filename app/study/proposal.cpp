@@ -24,6 +24,7 @@
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
 #include "base/net/provision/authority.hpp"
+#include "base/plain_name.hpp"
 #include "federation/adapter/agreed_start.hpp"
 #include "federation/adapter/study_origin.hpp"
 #include "federation/client/state/own_account.hpp"
@@ -121,10 +122,34 @@ Status check_choices_apply(const StudyOffer& offer, const StudyParty& party,
                "that it continues; leave out --start"};
 }
 
+/// Returns where a hospital keeps the start of the invitation; it is empty without one.
+std::filesystem::path place_of_carried_start(const StudyOffer& offer, const StudyParty& party) {
+  if (party.role != net::Role::hospital || !offer.invitation ||
+      offer.invitation->start_files.empty())
+    return {};
+  const std::string name = offer.settings["adapter"]["start"].value_or("");
+  if (!is_plain_name(name)) return {};
+  return std::filesystem::absolute(party.folder / "starts").lexically_normal() /
+         folder_name_of(offer.invitation->start_files) / name;
+}
+
+/// Returns the settings with a scratch copy of the invitation's start, if they name that.
+Result<Document> settings_for_review(Proposal& proposal) {
+  Document settings = proposal.settings;
+  const auto place = place_of_carried_start(proposal.offer, proposal.party);
+  if (place.empty() || settings.root()["adapter"]["start"] != place.string()) return settings;
+  HIPPOCRYPT_TRY(proposal.unpacked_start, ScratchFolder::create("start"));
+  const auto copy = proposal.unpacked_start->next() / place.filename();
+  HIPPOCRYPT_TRY_VOID(unpack_start(proposal.offer.invitation.value().start_files, copy));
+  HIPPOCRYPT_TRY_VOID(settings.apply("adapter.start=" + toml_string(copy.string())));
+  return settings;
+}
+
 /// Returns the party's copy of the adapter that the run starts from.
 Result<std::string> own_start(const std::string& name, const toml::table& own,
-                              const PartyChoices& choices) {
+                              const PartyChoices& choices, const std::filesystem::path& carried) {
   if (!choices.start.empty()) return std::filesystem::absolute(choices.start).string();
+  if (!carried.empty()) return carried.string();
   if (shared_settings(own)["adapter"]["start"] == name)
     return own["adapter"]["start"].value_or(name);
   const auto earlier = find_run(choices.folder / name);
@@ -145,7 +170,8 @@ Result<Document> own_settings(const StudyOffer& offer, const StudyParty& party,
   }
   auto* start = file["adapter"]["start"].as_string();
   if (start != nullptr && party.role == net::Role::hospital) {
-    HIPPOCRYPT_TRY(*start, own_start(start->get(), own, choices));
+    HIPPOCRYPT_TRY(*start,
+                   own_start(start->get(), own, choices, place_of_carried_start(offer, party)));
   }
   return Document::parse(toml_file_text(file), party.settings, {});
 }
@@ -270,7 +296,7 @@ Result<StudyOffer> StudyOffer::read(const std::filesystem::path& file,
   if (is_there(trusted))
     HIPPOCRYPT_TRY_VOID(check_same_authority(file, invitation.authority, trusted));
   HIPPOCRYPT_TRY(auto settings, net::in_file(file, invited_settings(invitation)));
-  HIPPOCRYPT_TRY(Bytes bytes, read_file(file, max_config_bytes));
+  HIPPOCRYPT_TRY(Bytes bytes, read_file(file, most_study_file_bytes));
   HIPPOCRYPT_TRY(
       const auto origin,
       net::in_file(file, federation::ReceivedOrigin::of_start(invitation.start_history)));
@@ -306,6 +332,8 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
   HIPPOCRYPT_TRY(Document settings, own_settings(offer, party, own.root(), choices));
   const bool is_hospital = party.role == net::Role::hospital;
   Proposal proposal{std::move(offer), std::move(party), std::move(site), std::move(settings)};
+  const Document agreed = proposal.settings;
+  HIPPOCRYPT_TRY(proposal.settings, settings_for_review(proposal));
   std::vector<federation::Setting> begun;
   if (const auto sections = read_hospital_sections(proposal.site); is_hospital && sections)
     begun = begun_study_settings(proposal.settings, sections->folder);
@@ -329,6 +357,7 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
   HIPPOCRYPT_TRY(proposal.checks.emplace_back(), check_study_model(proposal));
   if (is_hospital) HIPPOCRYPT_TRY_VOID(review_hospital(proposal));
   add_study_terms(proposal);
+  proposal.settings = agreed;
   return proposal;
 }
 
@@ -354,6 +383,10 @@ Status Proposal::accept(std::string_view consent) const {
     HIPPOCRYPT_TRY_VOID(keep_revocations(party, offer.invitation->revoked));
     HIPPOCRYPT_TRY_VOID(
         write_file_atomically(party.folder / kept_invitation_file, offer.invitation_bytes));
+  }
+  if (unpacked_start) {
+    HIPPOCRYPT_TRY_VOID(
+        unpack_start(offer.invitation.value().start_files, place_of_carried_start(offer, party)));
   }
   if (spending) HIPPOCRYPT_TRY_VOID(save_consent(settings, *spending));
   if (party.role == net::Role::hospital)

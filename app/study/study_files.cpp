@@ -16,14 +16,14 @@ namespace hippocrypt::app {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Invitation, authority, revoked, aggregator, server,
                                                 settings, model_fingerprint, expires, start,
-                                                start_history)
+                                                start_history, start_files)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StudyRequest, authority, certificate_request, expires)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StudyAnswer, authority, revoked, certificate)
 
 namespace {
 
 constexpr federation::JsonFormat study_file_format{
-    1, 32U << 20, 4,
+    1, most_study_file_bytes, 4,
     " is damaged, or is not an invitation, request or answer of a study; ask its sender for it "
     "again"};
 /// Names the alternatives of StudyFile in their order.

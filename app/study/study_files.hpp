@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "app/provision/expiry.hpp"
+#include "app/study/carried_start.hpp"
 #include "base/net/identity/trust_anchor.hpp"
 #include "base/net/provision/request.hpp"
 
@@ -14,6 +15,8 @@ namespace hippocrypt::app {
 
 /// Says how long an invitation or a request may be on its way.
 inline constexpr std::chrono::days study_file_life{90};
+/// An invitation has its settings, and a start in base64.
+inline constexpr std::size_t most_study_file_bytes = (32U << 20) + most_carried_start_bytes / 3 * 4;
 /// Every party keeps its invitation under this name.
 inline constexpr const char* kept_invitation_file = "invitation.json";
 inline constexpr const char* federation_file_name = "federation.toml";
@@ -30,6 +33,7 @@ struct Invitation {
   /// These hold the name and the history_text of the adapter that the aggregator may start from.
   /// The name is empty if there is none, and both are in an earlier release's invitation.
   std::string start = {}, start_history = {};
+  CarriedStart start_files = {};  ///< of adapter.start, if that is public
 };
 
 /// The key that it asks a certificate for has signed it.

@@ -324,6 +324,11 @@ void add_study_terms(Proposal& proposal) {
   if (proposal.count) terms.push_back({term("Count first:", first_count_words(*proposal.count))});
   if (!proposal.offer.start.empty())
     terms.push_back({term("Start:", start_words(proposal.offer.start))});
+  if (!config.adapter.start.empty()) {
+    terms.push_back({term(
+        "Builds on:", fmt::format("The adapter {} has the fingerprint {:.16}.",
+                                  last_name_of(config.adapter.start), config.adapter.start_hash))});
+  }
   terms.push_back({of_model});
   terms.push_back({outgoing_terms(proposal)});
   terms.push_back({term("What stays:",

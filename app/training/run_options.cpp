@@ -49,6 +49,11 @@ Status check_run_options(const RunRequest& request, const RunOptions& options) {
         Errc::invalid_config,
         "RunOptions::from_adapter applies only to a new run of simulate(); leave it empty"};
   }
+  if (request.config.adapter.awaits_start()) {
+    return Error{Errc::invalid_config,
+                 "only a new run of `train` or `simulate` trains the start of "
+                 "adapter.public_pairs; run one first, and name its start in adapter.start"};
+  }
   if (!options.hospital.empty() && kind != RunKind::train) {
     return Error{Errc::invalid_config,
                  "RunOptions::hospital applies only to train(); leave it empty"};

@@ -152,8 +152,9 @@ class RunStarter {
             first_adapter_};
   }
 
-  /// Says in what a new run differs from its start.
+  /// Says in what a new run differs from a start that the user has chosen.
   void tell_changes() {
+    if (!config().adapter.public_pairs.empty()) return;
     if (!request_.written || request_.site || config().adapter.start.empty()) return;
     const auto file = request_.written->document();
     if (!file) return;

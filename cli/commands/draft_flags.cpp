@@ -7,6 +7,7 @@
 #include "app/drafting/option_table.hpp"
 #include "base/trim.hpp"
 #include "cli/support/notices.hpp"
+#include "cli/support/progress.hpp"
 #include "cli/support/terminal_user.hpp"
 #include "federation/common/settings/tables.hpp"
 
@@ -44,9 +45,12 @@ Result<std::string> ask(const Question& question) {
 }
 
 Dialogue terminal_dialogue() {
-  return {ask, has_terminal_user(), print_notice,
+  return {ask,
+          has_terminal_user(),
+          print_notice,
           [](const std::string& lines) { std::cout << lines << std::flush; },
-          [](const std::string& lines) { std::cerr << lines; }};
+          [](const std::string& lines) { std::cerr << lines; },
+          std::make_shared<Progress>(std::cerr, Progress::for_stderr())};
 }
 
 }  // namespace hippocrypt::cli

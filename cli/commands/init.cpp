@@ -33,6 +33,7 @@ Status init(const DraftOptions& options) {
   }
   NotesSurvey survey;
   HIPPOCRYPT_TRY(const Draft draft, draft_config(options, terminal_dialogue(), survey));
+  HIPPOCRYPT_TRY_VOID(draft.write_invented_pairs());
   HIPPOCRYPT_TRY_VOID(write_config_text(options.output, draft.text));
   report_draft(draft, survey);
   return {};

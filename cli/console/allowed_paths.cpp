@@ -50,7 +50,7 @@ Error path_refusal(const fs::path& path, Purpose purpose) {
 }
 
 bool names_file(std::string_view key) {
-  return notes::has_word("path notes start", key) ||
+  return notes::has_word("path notes start public_pairs", key) ||
          std::ranges::any_of(notes::option_rows(), [key](const notes::OptionRow& row) {
            return row.key == key && std::ranges::count(notes::file_options, row.word) > 0;
          });
@@ -118,11 +118,17 @@ Status AllowedPaths::check_setting(const std::string& setting) const {
   const std::string key = setting.substr(0, setting.find('='));
   const bool is_plain = key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") == key.npos;
   const bool is_input = key.ends_with("path") || key.ends_with("ledger_home") ||
-                        key.ends_with("start") || key.ends_with("site") ||
+                        key.ends_with("start") || key.ends_with("site") || key.ends_with("pairs") ||
                         key.starts_with("hospital") || key.starts_with("group");
   if (!options_.has_password || (is_plain && !is_input)) return {};
   return Error{Errc::invalid_config,
                "the setting " + key + " cannot be given with the console's password; leave it out"};
+}
+
+Status AllowedPaths::check_address(const std::string& url) const {
+  if (!options_.has_password) return {};
+  return Error{Errc::invalid_config,
+               url + " cannot be contacted with the console's password; use the terminal for that"};
 }
 
 bool AllowedPaths::is_upload(const fs::path& file) {
@@ -138,6 +144,8 @@ Status AllowedPaths::check_loaded(const federation::FederationConfig& config) co
   if (!config.adapter.start.empty()) {
     HIPPOCRYPT_TRY_VOID(check_tree(config.adapter.start, Purpose::adapter));
   }
+  if (!config.adapter.public_pairs.empty())
+    HIPPOCRYPT_TRY_VOID(check_tree(config.adapter.public_pairs, Purpose::notes));
   for (const auto& hospital : config.hospitals) {
     if (!hospital.notes.empty()) HIPPOCRYPT_TRY_VOID(check_tree(hospital.notes, Purpose::notes));
     for (const auto option : notes::file_options) {

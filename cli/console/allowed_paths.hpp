@@ -30,6 +30,8 @@ class AllowedPaths {
   /// Checks a KEY=VALUE that `init` will write and load, which opens the inputs that it names.
   /// Errors: invalid_config.
   Status check_setting(const std::string& setting) const;
+  /// Whoever has only the password must not make this machine contact another.
+  Status check_address(const std::string& url) const;
   /// Loads a configuration and checks every path in it. Errors: invalid_config.
   Result<federation::FederationConfig> load(const std::filesystem::path& file) const;
   /// Whether the paths in this configuration are confined.

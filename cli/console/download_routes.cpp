@@ -15,6 +15,7 @@
 #include "cli/support/version.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "hippocrypt/run.hpp"
+#include "task/config/answer_grammar.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -68,7 +69,7 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
   HIPPOCRYPT_TRY_VOID(write_file_atomically(files.front(), as_bytes(statement)));
   for (const char* name :
        {"privacy_statement.json", "adapter_record.json", "README.md", "result.html",
-        "evaluation.json", "chat_template.jinja", "answer.gbnf"}) {
+        "evaluation.json", "chat_template.jinja", task::answer_grammar_file}) {
     files.push_back(adapter / name);
   }
   if (format == "peft") {

@@ -30,6 +30,7 @@ Result<std::string> checked_value(const app::DraftOption& row, const std::string
     return adapter.string();
   }
   if (name == "KEY=VALUE") HIPPOCRYPT_TRY_VOID(paths.check_setting(value));
+  if (name == "URL") HIPPOCRYPT_TRY_VOID(paths.check_address(value));
   if (name == "MODEL") HIPPOCRYPT_TRY_VOID(paths.check(value, Purpose::model));
   if (name == "FILE" || name.ends_with("PATH"))
     HIPPOCRYPT_TRY_VOID(paths.check(value, Purpose::notes));

@@ -113,7 +113,9 @@ struct AdapterConfig {
   /// With these token IDs, the adapter is activated at the answer (task/generation/invocation.hpp).
   std::vector<std::string> invocation_tokens = {};
   bool sentence_selector = false;  ///< See model/lora/sentence_selector.hpp.
+  std::filesystem::path public_pairs = {};  ///< See app/planning/public_start.hpp.
 
+  bool awaits_start() const { return start.empty() && !public_pairs.empty(); }
   bool is_activated() const { return !invocation_tokens.empty(); }
   /// Returns invocation_tokens as numbers, without those that are none.
   std::vector<std::uint32_t> invocation() const;

@@ -32,15 +32,17 @@ AnswerKind kind_of_reference(std::string_view reference) {
   return is_sentence || length > most_item_words ? AnswerKind::prose : AnswerKind::values;
 }
 
+void KindVote::add(std::string_view reference) {
+  all_bytes_ += reference.size();
+  if (kind_of_reference(reference) == AnswerKind::prose) prose_bytes_ += reference.size();
+}
+
 AnswerKind answer_kind_of(const ScoredModel& scored) {
   if (scored.request.answer_kind) return *scored.request.answer_kind;
-  std::size_t all_bytes = 0, prose_bytes = 0;
-  for (const Document& document : scored.documents) {
-    const std::string reference = last_exchange(*document.note, scored.request.task).reference;
-    all_bytes += reference.size();
-    if (kind_of_reference(reference) == AnswerKind::prose) prose_bytes += reference.size();
-  }
-  return 2 * prose_bytes > all_bytes ? AnswerKind::prose : AnswerKind::values;
+  KindVote vote;
+  for (const Document& document : scored.documents)
+    vote.add(last_exchange(*document.note, scored.request.task).reference);
+  return vote.kind();
 }
 
 RougeWords compared_units(AnswerKind kind, std::string_view text) {

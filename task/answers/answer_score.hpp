@@ -13,8 +13,20 @@ namespace hippocrypt::task {
 /// ends as a sentence. Words with digits do not count, and JSON is never prose.
 AnswerKind kind_of_reference(std::string_view reference);
 
-/// Returns the request's kind, or else the kind that most of the references' text has. Blanks and
-/// short answers such as "None" therefore do not outvote prose.
+/// Finds the kind that most of the references' text has. Blanks and short answers such as "None"
+/// therefore do not outvote prose.
+class KindVote {
+ public:
+  void add(std::string_view reference);
+  AnswerKind kind() const {
+    return 2 * prose_bytes_ > all_bytes_ ? AnswerKind::prose : AnswerKind::values;
+  }
+
+ private:
+  std::size_t all_bytes_ = 0, prose_bytes_ = 0;
+};
+
+/// Returns the request's kind, or else the vote of the references.
 AnswerKind answer_kind_of(const ScoredModel& scored);
 
 /// Returns the words of prose, or the distinct items of values. Items are sorted, so rouge_l() of

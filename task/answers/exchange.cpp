@@ -20,7 +20,7 @@ std::vector<notes::Turn> turns_of(const notes::Note& note, const TaskConfig& tas
     if (task.reading > 1) turn.text = std::string{after_byte_order_mark(turn.text)};
     turn.text = notes::with_line_feeds(without_outer_spaces(turn.text));
     if (turn.role == notes::Role::assistant && !task.answer_values->empty())
-      turn.text = AnswerForm{task}.as_listed(turn.text);
+      turn.text = AnswerForm::of(task)->as_listed(turn.text);
   }
   return turns;
 }

@@ -14,19 +14,16 @@ FieldScores::FieldScores(const Task& task, const ScoredModel& scored)
     : task_{task}, form_{scored.request.task}, rows_(form_.fields().size()) {
   const std::vector<AnswerField>& fields = form_.fields();
   if (fields.empty()) return;
-  std::vector<std::size_t> all_bytes(fields.size()), prose_bytes(fields.size());
+  std::vector<KindVote> votes(fields.size());
   for (const Document& document : scored.documents) {
     const std::string reference = last_exchange(*document.note, scored.request.task).reference;
     if (!form_.unlisted_fields(reference).empty()) ++unlisted_references_;
     const std::vector<AnswerPart> parts = form_.split(reference);
     for (std::size_t f = 0; f < fields.size(); ++f) {
-      all_bytes[f] += parts[f].text.size();
-      if (fields[f].values.empty() && kind_of_reference(parts[f].text) == AnswerKind::prose)
-        prose_bytes[f] += parts[f].text.size();
+      if (fields[f].values.empty()) votes[f].add(parts[f].text);
     }
   }
-  for (const auto [all, prose] : std::views::zip(all_bytes, prose_bytes))
-    kinds_.push_back(2 * prose > all ? AnswerKind::prose : AnswerKind::values);
+  for (const KindVote& vote : votes) kinds_.push_back(vote.kind());
 }
 
 void FieldScores::add(const ScoredModel& model, nlohmann::ordered_json& entry) {

@@ -8,14 +8,22 @@
 #include <utility>
 
 #include "base/placeholders.hpp"
+#include "base/text_table.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-constexpr std::string_view answer_code_mark = ": code=", usual_answer_separator = "; ";
+constexpr std::string_view usual_answer_separator = "; ";
 constexpr std::size_t most_answer_fields = 64;
+
+/// Returns what stands between a name and its code, as it does in task.names.
+std::string_view answer_code_mark() {
+  static const std::string mark = fmt::format(": {}", code_mark);
+  return mark;
+}
 
 struct AnswerEntry {
   std::string_view field;
@@ -27,10 +35,10 @@ AnswerEntry parse_answer_entry(std::string_view entry) {
   const std::size_t sign = entry.find('=');
   if (sign == entry.npos) return {entry, {}};
   const std::string_view value = entry.substr(sign + 1);
-  const std::size_t mark = value.rfind(answer_code_mark);
+  const std::size_t mark = value.rfind(answer_code_mark());
   if (mark == value.npos) return {entry.substr(0, sign), {value}};
   return {entry.substr(0, sign),
-          {value.substr(0, mark), value.substr(mark + answer_code_mark.size())}};
+          {value.substr(0, mark), value.substr(mark + answer_code_mark().size())}};
 }
 
 std::vector<AnswerField> fields_of_template(const std::string& form) {
@@ -96,7 +104,8 @@ bool AnswerField::has_codes() const {
   return std::ranges::any_of(values, [](const AnswerValue& one) { return !one.code.empty(); });
 }
 
-AnswerForm::AnswerForm(const TaskConfig& task) : entries_{task.answer_values} {
+AnswerForm::AnswerForm(const TaskConfig& task)
+    : entries_{task.answer_values}, answer_column_{task.answer_column} {
   const bool is_composed = !composed_columns(task.answer_column).empty();
   if (is_composed) {
     const std::string form{without_outer_spaces(typed_template(task.answer_column))};
@@ -114,6 +123,25 @@ AnswerForm::AnswerForm(const TaskConfig& task) : entries_{task.answer_values} {
     field->values.push_back(entry.value);
   }
   if (!can_be_split(fields_) || (fields_.size() < 2 && entries_->empty())) fields_.clear();
+}
+
+std::shared_ptr<const AnswerForm> AnswerForm::of(const TaskConfig& task) {
+  thread_local std::shared_ptr<const AnswerForm> last;
+  if (!last || last->entries_ != task.answer_values || last->answer_column_ != task.answer_column)
+    last = std::make_shared<const AnswerForm>(task);
+  return last;
+}
+
+bool AnswerForm::lists_every_field() const {
+  const auto is_free = [](const AnswerField& field) { return field.values.empty(); };
+  return !fields_.empty() && std::ranges::none_of(fields_, is_free);
+}
+
+std::string AnswerForm::joined(std::span<const std::string_view> values) const {
+  std::string answer = opening_;
+  for (const auto& [field, value] : std::views::zip(fields_, values))
+    answer.append(value).append(field.after);
+  return answer;
 }
 
 std::string AnswerForm::ending_after(std::size_t field) const {
@@ -161,15 +189,23 @@ std::vector<std::size_t> AnswerForm::unlisted_fields(std::string_view answer) co
   return places;
 }
 
-std::string AnswerForm::as_listed(std::string_view answer) const {
+std::string AnswerForm::as_listed(std::string_view answer) const { return respelled(answer, true); }
+
+std::string AnswerForm::as_learned(std::string_view answer) const {
+  return std::string{without_outer_spaces(respelled(answer, false))};
+}
+
+std::string AnswerForm::respelled(std::string_view answer, bool keeps_unlisted) const {
+  if (!entries_->empty() && has_formula_guard(answer)) answer.remove_prefix(1);
   std::string text;
   std::size_t copied = 0;
   const std::vector<AnswerPart> parts = split(answer);
   for (const auto& [field, part] : std::views::zip(fields_, parts)) {
     const AnswerValue* const value = field.find(part.text);
-    if (value == nullptr) continue;
+    if (value == nullptr && (keeps_unlisted || field.values.empty() || part.text.empty())) continue;
     const auto begin = static_cast<std::size_t>(part.text.data() - answer.data());
-    text.append(answer.substr(copied, begin - copied)).append(value->name);
+    text.append(answer.substr(copied, begin - copied));
+    if (value != nullptr) text.append(value->name);
     copied = begin + part.text.size();
   }
   return text.append(answer.substr(copied));
@@ -184,7 +220,7 @@ std::vector<std::string> composed_columns(const std::string& answer_column) {
 }
 
 std::string answer_value_entry(std::string_view field, AnswerValue value) {
-  return fmt::format("{}={}{}{}", field, value.name, value.code.empty() ? "" : answer_code_mark,
+  return fmt::format("{}={}{}{}", field, value.name, value.code.empty() ? "" : answer_code_mark(),
                      value.code);
 }
 

@@ -3,6 +3,8 @@
 // task.answer_column gives the fields. Without one, they are those of task.answer_values, with "; "
 // between them.
 
+#include <span>
+
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
@@ -32,6 +34,9 @@ struct AnswerPart {
 class AnswerForm {
  public:
   explicit AnswerForm(const TaskConfig& task);
+  /// Returns the form that this thread has last made, if it is the task's, since long lists are
+  /// slow to parse for every note.
+  static std::shared_ptr<const AnswerForm> of(const TaskConfig& task);
 
   /// Returns none if the answer is one free text, or if nothing tells where its fields end.
   const std::vector<AnswerField>& fields() const { return fields_; }
@@ -47,9 +52,18 @@ class AnswerForm {
   std::vector<std::size_t> unlisted_fields(std::string_view answer) const;
   /// Returns the answer with the listed name in place of each code or other spelling.
   std::string as_listed(std::string_view answer) const;
+  /// Does the same, and leaves a field blank if its list lacks the value. A model cannot write such
+  /// a value, and would otherwise be forced to a wrong one.
+  std::string as_learned(std::string_view answer) const;
+  /// Returns the answer that has one of these values in each field.
+  std::string joined(std::span<const std::string_view> values) const;
+  bool lists_every_field() const;
 
  private:
+  std::string respelled(std::string_view answer, bool keeps_unlisted) const;
+
   SharedList entries_;  ///< The values point into these.
+  std::string answer_column_;
   std::string opening_;
   std::vector<AnswerField> fields_;
 };

@@ -65,6 +65,14 @@ Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& 
   return sequence;
 }
 
+void blank_unlisted_values(std::string& answer, const SequenceBuilder& builder) {
+  if (builder.codec.task.answer_values->empty()) return;
+  const auto form = AnswerForm::of(builder.codec.task);
+  if (form->unlisted_fields(answer).empty()) return;
+  ++builder.report.outside_values;
+  answer = form->as_learned(answer);
+}
+
 /// Appends `next`, or lets it replace the last sequence if it only continues that conversation. For
 /// an activated adapter, earlier answers belong to the input, so each answer keeps its sequence.
 void add_or_continue(TokenSequence next, Sequences& sequences) {
@@ -197,6 +205,7 @@ class GeneratedAnswers final : public AnswerTask {
     for (notes::Turn& turn : turns_of(note, builder.codec.task)) {
       if (turn.role == notes::Role::assistant && turn.is_learned && has_input &&
           (!turn.text.empty() || note.has_blank_answer)) {
+        blank_unlisted_values(turn.text, builder);
         HIPPOCRYPT_TRY(TokenSequence next, answer_sequence(asked, turn.text, builder));
         next.identity = sequence_identity(note, asked.size(), next.tokens);
         if (next.size() > 0) add_or_continue(std::move(next), sequences);

@@ -165,8 +165,11 @@ Result<std::shared_ptr<model::TokenFilter>> TextWriter::filter_for(std::span<con
   if (filter || codec_.task.answer_values->empty() ||
       !std::ranges::all_of(prompts, &Prompt::wants_answer))
     return filter;
-  return std::make_shared<model::TokenFilter>(
-      codec_.tokenizer, answer_automaton(AnswerForm{codec_.task}), stop_tokens_);
+  if (!is_shared_ && of_lists_ && !of_lists_->is_full()) return of_lists_;
+  filter = std::make_shared<model::TokenFilter>(
+      codec_.tokenizer, answer_automaton(*AnswerForm::of(codec_.task)), stop_tokens_);
+  if (!is_shared_) of_lists_ = filter;
+  return filter;
 }
 
 Result<model::GenerationCall> TextWriter::call_of(std::span<const Prompt> prompts,

@@ -81,7 +81,7 @@ class TextWriter {
   model::GenerationEngine engine_;
   bool is_shared_ = false;
   std::string schema_;  ///< is the last one, whose filter is kept because it is slow to warm up
-  std::shared_ptr<model::TokenFilter> filter_;
+  std::shared_ptr<model::TokenFilter> filter_, of_lists_;
 };
 
 }  // namespace hippocrypt::task

@@ -20,7 +20,7 @@ struct SequenceReport {
   std::size_t empty_notes = 0;  ///< nothing to predict, as where a prompt fills max_note_tokens
   std::size_t windows = 0;
   std::size_t unannotated_notes = 0;  ///< without facts in JSON, or without a usable label
-  std::size_t outside_values = 0;     ///< kinds of facts, or labels, that the task does not list
+  std::size_t outside_values = 0;     ///< kinds, labels or answers that the task does not list
   std::size_t unplaced_facts = 0;     ///< that lie in no window of their note
   std::size_t unfit_windows = 0;      ///< too long with their answer, however they were cut
   std::size_t marked_facts = 0;       ///< mentions that a head learns

@@ -147,13 +147,17 @@ class PathsTest(ConsoleTest):
                            ("/api/drafts", draft | {"label_file": outside}),
                            ("/api/drafts", draft | {"test_file": outside}),
                            ("/api/drafts", draft | {"names": ["own.csv", outside]}),
+                           ("/api/drafts", draft | {"public_pairs": outside}),
                            ("/api/notes/summary", {"path": "own.csv", "validation_file": outside}),
                            ("/api/notes/check", {"path": "own.csv", "label_file": outside}),
                            ("/api/drafts", draft | {"settings": ["training.cache=../cache"]})):
             with self.subTest(request=path, body=body):
                 self.assertIn(CONFINED, self.ask(path, body, 400)["error"])
-        for setting in (f"[group].notes={outside}", "privacy.ledger_home=..", "model.path=.."):
+        for setting in (f"[group].notes={outside}", "privacy.ledger_home=..", "model.path=..",
+                        f"adapter.public_pairs={outside}"):
             self.assertIn("cannot be given", self.ask("/api/drafts", draft | {"settings": [setting]}, 400)["error"])
+        address = {"inventor": "large", "inventor_url": "http://127.0.0.1:9/v1"}
+        self.assertIn("cannot be contacted", self.ask("/api/drafts", draft | address, 400)["error"])
         self.assertIn("line break", self.ask("/api/drafts", draft | {"patients": "50\nclip = 2"}, 400)["error"])
         self.assertEqual(list(self.work.glob("*.toml")), [])
         self.ask("/api/drafts", draft)

@@ -51,6 +51,24 @@ TEST(AnswerFormTest, FieldsMayBeBlankOrMissing) {
   EXPECT_THAT(field_texts(form, ""), testing::ElementsAre("", ""));
 }
 
+TEST(AnswerFormTest, AnUnlistedValueIsLearnedAsABlankThatTheModelMayWrite) {
+  const AnswerForm form{harm_and_part("{harm}; {part}")};
+  for (const auto& [answer, learned] :
+       {std::pair{"cut; 80", "; Upper arm"}, {"51; shin", "burn, thermal;"}, {"cut; shin", ";"}}) {
+    EXPECT_EQ(form.as_learned(answer), learned);
+    EXPECT_TRUE(is_allowed_answer(form, learned)) << learned;
+  }
+}
+
+TEST(AnswerFormTest, TheKeptFormFollowsItsTask) {
+  TaskConfig task = harm_and_part("{harm}; {part}");
+  EXPECT_EQ(AnswerForm::of(task)->as_listed("59; 80"), "59; Upper arm");
+  task.answer_values.edit().emplace_back("harm=cut: code=59");
+  EXPECT_EQ(AnswerForm::of(task)->as_listed("59; 80"), "cut; Upper arm");
+  task.answer_column = "{part}/{harm}";
+  EXPECT_EQ(AnswerForm::of(task)->as_listed("80/59"), "Upper arm/cut");
+}
+
 TEST(AnswerFormTest, AWordSeparatesOnlyAsAWholeWord) {
   const AnswerForm form{task_with_values("{one} and {other}", {})};
   EXPECT_THAT(field_texts(form, "hand and ear"), testing::ElementsAre("hand", "ear"));

@@ -33,14 +33,15 @@ class AnswerFields(ProgramTest):
 
     def init(self, *flags: str) -> tuple[str, ...]:
         return ("init", f"--model={MODEL}", "--notes=visits.csv", "--text=text", "--internal", "--rounds=1",
-                "--backend=plain-fp32", *flags)
+                "--backend=plain-fp32", "--public-pairs=none", *flags)
 
     def rows(self, run: str = "study") -> list[dict[str, Any]]:
         table = self.succeed("generate", "new.csv", f"--run={run}", f"--model={MODEL}", "--json")
         return [json.loads(line) for line in table.splitlines()]
 
     def test_codes_are_learned_as_names_and_each_field_has_columns_and_a_score(self) -> None:
-        # The toy model never becomes sure of a semicolon.
+        # The toy model never becomes sure of a semicolon. A value that the list lacks is learned as a blank.
+        self.write_visits([*VISITS[:2], ("fall", "59", "shin")])
         self.succeed(*self.init("--answer={harm}, {part}", "--names=list.csv", *LEARNING))
         self.succeed("train", "study.toml")
         rows = self.rows()
@@ -96,10 +97,30 @@ class AnswerFields(ProgramTest):
             (self.folder / "list.csv").write_text(table)
             self.assertIn(cause, self.refusal(*self.init(ANSWER, "--names=list.csv")))
 
+    def test_a_run_whose_notes_have_other_values_is_refused(self) -> None:
+        self.succeed(*self.init(ANSWER, "--names=list.csv"))
+        self.write_visits([(f"dog {i}", "bite", "35") for i in range(6)])
+        self.assertIn("most answers have a value of 'harm'", self.refusal("train", "study.toml"))
+
+    def test_an_example_must_have_listed_values(self) -> None:
+        write_rows(self.folder / "examples.csv", [{"input": "a wasp", "answer": "stung; eye"}])
+        self.assertIn("example 1 has the value 'stung'",
+                      self.refusal(*self.init(ANSWER, "--names=list.csv", "--examples=examples.csv")))
+        write_rows(self.folder / "examples.csv", [{"input": "a wasp", "answer": "Burn; 77"}])
+        self.succeed(*self.init(ANSWER, "--names=list.csv", "--examples=examples.csv"))
+        self.assertIn('example_answers = ["burn, thermal; eye"]', (self.folder / "study.toml").read_text())
+
+    def test_a_field_with_the_name_of_another_column_gets_its_own(self) -> None:
+        write_rows(self.folder / "visits.csv", [{"patient_id": i, "text": text, "harm": harm, "answer": part}
+                                                for i, (text, harm, part) in enumerate(VISITS)])
+        self.succeed(*self.init("--answer={harm}; {answer}", *UNTRAINED))
+        self.succeed("train", "study.toml")
+        self.assertIn("answer_answer", self.rows()[0])
+
     def test_a_study_takes_the_lists_without_notes(self) -> None:
         self.succeed("study", "create", "codes", "--folder=centre", "--hospital", "a", "b", "c", "--practice",
                      "--aggregator=localhost:21399", f"--model={MODEL}", "--epsilon=8", "--patients=300", ANSWER,
-                     "--names=list.csv")
+                     "--names=list.csv", "--public-pairs=none")
         self.assertIn('"harm=burn, thermal: code=51"', (self.folder / "centre/aggregator/federation.toml").read_text())
 
 

@@ -14,22 +14,25 @@ inline std::vector<std::string> new_numbers_of(const NoteResult& result,
 }
 
 /// Adds each field's value, and with lists its code and its confidence. A name that the table
-/// already has is left out, such as that of a single field "answer".
+/// already has gets "answer_" before it.
 inline void add_answer_fields(const task::TaskConfig& task, std::vector<LabelColumn>& columns) {
   constexpr const char* text = R"({"type": "string", "nullable": true})";
   constexpr const char* number = R"({"type": "number", "nullable": true})";
   const auto add = [&columns](LabelColumn column) {
-    if (!std::ranges::contains(columns, column.name, &LabelColumn::name) &&
-        column.name != "patient" && column.name != "note")
-      columns.push_back(std::move(column));
+    while (std::ranges::contains(columns, column.name, &LabelColumn::name) ||
+           column.name == "patient" || column.name == "note")
+      column.name.insert(0, "answer_");
+    columns.push_back(std::move(column));
   };
   const auto form = std::make_shared<const task::AnswerForm>(task);
   for (std::size_t f = 0; f < form->fields().size(); ++f) {
     const task::AnswerField& field = form->fields()[f];
-    add({field.name, text, [form, f](const NoteResult& one) {
-           const std::string_view value = form->split(one.answer)[f].text;
-           return value.empty() ? Cell{} : Cell(value);
-         }});
+    if (form->fields().size() > 1 || field.name != "answer") {
+      add({field.name, text, [form, f](const NoteResult& one) {
+             const std::string_view value = form->split(one.answer)[f].text;
+             return value.empty() ? Cell{} : Cell(value);
+           }});
+    }
     if (field.has_codes()) {
       add({field.name + "_code", text, [form, f](const NoteResult& one) {
              const auto* value = form->fields()[f].find(form->split(one.answer)[f].text);

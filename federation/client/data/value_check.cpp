@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include "base/file.hpp"
+#include "base/utf8.hpp"
 #include "clinical/classification/unlisted_values.hpp"
+#include "task/answers/exchange.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/notes/case_report.hpp"
 #include "task/notes/reading/option_help.hpp"
 
@@ -16,6 +19,26 @@ constexpr std::size_t least_unfit_cases = 10;
 std::string how_to_map_values() {
   return "to have a table of spellings proposed, name a new file with " +
          notes::how_to_set("value_map", "values.csv");
+}
+
+/// Such answers teach the model to leave their fields blank.
+Status check_answers_fit(const task::TaskConfig& task, const HospitalConfig& hospital,
+                         std::span<const notes::Note> notes) {
+  if (task.answer_values->empty()) return {};
+  const task::AnswerForm form{task};
+  std::vector<std::size_t> unlisted(form.fields().size());
+  for (const notes::Note& note : notes) {
+    for (const std::size_t field : form.unlisted_fields(task::last_exchange(note, task).reference))
+      ++unlisted[field];
+  }
+  const auto most = std::ranges::max_element(unlisted);
+  if (2 * *most <= notes.size() || *most < least_unfit_cases) return {};
+  return Error{
+      Errc::invalid_config,
+      fmt::format("{}: most answers have a value of '{}' that task.answer_values does not list, so "
+                  "the run does not start and nothing is charged; export the listed codes or names",
+                  hospital.name,
+                  shown(form.fields()[static_cast<std::size_t>(most - unlisted.begin())].name))};
 }
 
 }  // namespace
@@ -43,7 +66,7 @@ Status check_values_fit(const FederationConfig& config, const HospitalNotes& own
                  fmt::format("{}: {}, so the run does not start and nothing is charged; {}",
                              hospital.name, one.describe(), how_to_map_values())};
   }
-  return {};
+  return check_answers_fit(config.task, hospital, own.file.notes);
 }
 
 Error propose_value_map(const task::TaskConfig& task, std::span<const notes::Note> notes,

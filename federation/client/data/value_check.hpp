@@ -10,8 +10,8 @@ std::vector<Notice> unlisted_value_warnings(const task::TaskConfig& task,
                                             std::span<const notes::Note> notes);
 
 /// Refuses a new run if most cases of a field have only such values, and these look like other
-/// spellings, or the field has one value and an account would be charged. Errors: invalid_config,
-/// also that of check_labels_are_settled.
+/// spellings, or the field has one value and an account would be charged. It does the same for the
+/// lists of written answers. Errors: invalid_config, also that of check_labels_are_settled.
 Status check_values_fit(const FederationConfig& config, const HospitalNotes& own);
 
 /// Writes a proposal for a value map that does not exist yet, and returns the error that says so.

@@ -262,8 +262,12 @@ SettingRows settings_of(AdapterConfig& config) {
        "[quote those that the model leaves out](how-to/quotes.md)"},
       {"start", path(config.start), Use::other,
        "an adapter or a finished run that training [starts from](how-to/start-adapter.md). Every "
-       "hospital and the aggregator need a copy",
+       "hospital and the aggregator need a copy, unless an invitation carries it",
        "a new adapter"},
+      {"public_pairs", path(config.public_pairs), Use::other,
+       "a table of public or invented inputs and answers. Without `start`, `train` and `simulate` "
+       "first learn it without noise, as a [public start](how-to/start-adapter.md#a-public-start)",
+       "none"},
       {"frozen_factor", Values{&config.frozen_factor.edit()}, Use::result_if_set,
        "LoRA's frozen factor A, which `init` and `study create` [measure on public "
        "text](explanation/recipe.md#the-frozen-factor). In a file, the name of a `.factor` file in "
