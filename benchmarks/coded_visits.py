@@ -28,7 +28,7 @@ def add_visit_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--model", default=MODEL)
     parser.add_argument("--visits", type=int, help="train on only so many")
     parser.add_argument("--every", type=int, default=1, help="score only every n-th development visit")
-    parser.add_argument("--lists", action="store_true", help="allow only the values of neiss/lists.csv, and start on them")
+    parser.add_argument("--lists", action="store_true", help="keep to neiss/lists.csv, and start on invented pairs")
     parser.add_argument("--patterns", action="store_true", help="also invent that start from neiss/patterns.txt")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a further setting")
 

@@ -61,7 +61,8 @@ class Program:
         """Runs `train` or `simulate`."""
         runs = Path(tempfile.mkdtemp(prefix="runs-", dir=self.folder))
         process = self.run(*words, "--runs", runs, "--json", **variables)
-        return TrainingRun(process, next(one for one in runs.glob("*/metrics.jsonl") if not one.match("start-*/*")).parent)
+        folders = (metrics.parent for metrics in runs.glob("*/metrics.jsonl"))
+        return TrainingRun(process, next(folder for folder in folders if not folder.name.startswith("start-")))
 
     def configure(self, model: object, notes: list[Note], *settings: str) -> Path:
         """Writes a hospital whose every step takes all `notes`, each as a patient of its own."""

@@ -98,7 +98,7 @@ class AnswerFields(ProgramTest):
             self.assertIn(cause, self.refusal(*self.init(ANSWER, "--names=list.csv")))
 
     def test_a_run_whose_notes_have_other_values_is_refused(self) -> None:
-        self.succeed(*self.init(ANSWER, "--names=list.csv"))
+        self.succeed(*self.init(ANSWER, "--names=list.csv", "--patients=50"))
         self.write_visits([(f"dog {i}", "bite", "35") for i in range(6)])
         self.assertIn("most answers have a value of 'harm'", self.refusal("train", "study.toml"))
 

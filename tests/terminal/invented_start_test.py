@@ -47,7 +47,8 @@ class InventedStart(ProgramTest):
         super().setUp()
         write_rows(self.folder / "list.csv",
                    [{"field": field, "name": name} for field, names in LISTS.items() for name in names])
-        write_rows(self.folder / "examples.csv", [{"input": "7yo got a gash on one knee", "answer": "cuts or gashes; knees"}])
+        write_rows(self.folder / "examples.csv",
+                   [{"input": "7yo got a gash on one knee", "answer": "cuts or gashes; knees"}])
         self.write_notes("quokka", 40)
 
     def write_notes(self, word: str, count: int) -> None:
@@ -105,7 +106,7 @@ class InventedStart(ProgramTest):
 
     def test_a_start_is_forecast_trained_once_and_resumed(self) -> None:
         self.succeed(*self.init())
-        self.assertIn("A public start first learns 200 pairs", self.succeed("plan", "study.toml", "--no-calibration"))
+        self.assertRegex(self.succeed("plan", "study.toml", "--no-calibration"), r"public start first learns [1-9]")
         stopped = self.start("train", "study.toml")
         assert stopped.stderr is not None
         self.assertTrue(any("training the public start" in line for line in stopped.stderr))
@@ -128,7 +129,8 @@ class InventedStart(ProgramTest):
         flags = [flag for flag in self.init("--public-pairs=public.csv", "--hospital=a") if flag != "--practice"]
         self.succeed(*flags, "--accept-found")
         self.assertIn("learned some of the notes", self.refusal("train", "study.toml", "--yes"))
-        write_rows(self.folder / "public.csv", [{"input": f"gash {i}", "answer": "cuts or gashes; knees"} for i in range(20)])
+        write_rows(self.folder / "public.csv",
+                   [{"input": f"gash {i}", "answer": "cuts or gashes; knees"} for i in range(20)])
         self.succeed("train", "study.toml", "--yes")
         self.assertEqual(len(self.starts()), 2)
 

@@ -61,7 +61,8 @@ class ModelInventor {
     task::Messages chat{{"system", std::move(role)}};
     const std::size_t examples = task_.example_inputs.size();
     for (std::size_t i = 0; i < examples; ++i) {
-      const std::size_t turn = (number + i) % examples;
+      // The last example sways a reply most. A batch has one order, so its prompts begin alike.
+      const std::size_t turn = ((number - 1) / invented_batch + i) % examples;
       chat.push_back({"user", request_for_input(i + 1, task_.example_answers[turn])});
       chat.push_back({"assistant", task_.example_inputs[turn]});
     }
