@@ -111,7 +111,7 @@ class AnswerFields(ProgramTest):
         self.assertIn('example_answers = ["burn, thermal; eye"]', (self.folder / "study.toml").read_text())
 
     def test_a_field_with_the_name_of_another_column_gets_its_own(self) -> None:
-        write_rows(self.folder / "visits.csv", [{"patient_id": i, "text": text, "harm": harm, "answer": part}
+        write_rows(self.folder / "visits.csv", [{"patient_id": str(i), "text": text, "harm": harm, "answer": part}
                                                 for i, (text, harm, part) in enumerate(VISITS)])
         self.succeed(*self.init("--answer={harm}; {answer}", *UNTRAINED))
         self.succeed("train", "study.toml")
