@@ -137,10 +137,12 @@ std::filesystem::path place_of_carried_start(const StudyOffer& offer, const Stud
 Result<Document> settings_for_review(Proposal& proposal) {
   Document settings = proposal.settings;
   const auto place = place_of_carried_start(proposal.offer, proposal.party);
-  if (place.empty() || settings.root()["adapter"]["start"] != place.string()) return settings;
+  const auto start = proposal.settings.root()["adapter"]["start"];
+  const auto& sent = proposal.offer.invitation;
+  if (!sent || place.empty() || start != place.string()) return settings;
   HIPPOCRYPT_TRY(proposal.unpacked_start, ScratchFolder::create("start"));
   const auto copy = proposal.unpacked_start->next() / place.filename();
-  HIPPOCRYPT_TRY_VOID(unpack_start(proposal.offer.invitation.value().start_files, copy));
+  HIPPOCRYPT_TRY_VOID(unpack_start(sent->start_files, copy));
   HIPPOCRYPT_TRY_VOID(settings.apply("adapter.start=" + toml_string(copy.string())));
   return settings;
 }
@@ -384,10 +386,8 @@ Status Proposal::accept(std::string_view consent) const {
     HIPPOCRYPT_TRY_VOID(
         write_file_atomically(party.folder / kept_invitation_file, offer.invitation_bytes));
   }
-  if (unpacked_start) {
-    HIPPOCRYPT_TRY_VOID(
-        unpack_start(offer.invitation.value().start_files, place_of_carried_start(offer, party)));
-  }
+  if (const auto& sent = offer.invitation; sent && unpacked_start)
+    HIPPOCRYPT_TRY_VOID(unpack_start(sent->start_files, place_of_carried_start(offer, party)));
   if (spending) HIPPOCRYPT_TRY_VOID(save_consent(settings, *spending));
   if (party.role == net::Role::hospital)
     HIPPOCRYPT_TRY_VOID(federation::AgreedStart::accepted(settings.path()).keep(offer.start));
