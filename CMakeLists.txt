@@ -52,7 +52,10 @@ find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # Build folders and clones share their objects: paths count from the sources, and -Werror changes no code. GCC never
   # writes the same precompiled header twice, so those must come from ccache too, and no target may precede this.
+  # ccache shares them between folders only for GCC, which it does not recognise under the name c++.
+  set(compiler_type $<IF:$<CXX_COMPILER_ID:GNU>,gcc,auto>)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros
+    CCACHE_COMPILERTYPE=${compiler_type}
     CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_IGNOREOPTIONS=-Werror ${CCACHE})
 endif()
 
