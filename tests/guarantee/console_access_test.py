@@ -130,7 +130,7 @@ class PathsTest(ConsoleTest):
                 for line in table.read_text().splitlines()
                 if any(kind in line for kind in (", path(", ", Path{", ", Paths{", ", Notes{"))]
         self.assertEqual(set(rows), {"path", "notes", "start", "cache", "hint_cache", "ledger_home", "terminology",
-                                     "assertion", "site"})
+                                     "assertion", "site", "public_pairs"})
 
     def test_no_other_request_names_anything_outside(self) -> None:
         self.open_console()
