@@ -43,7 +43,7 @@ TEST(InheritedSettingsTest, OnlyTheseStayBehind) {
           "run.name", "model.path", "model.weight_scale", "model.tokenizer", "model.matrix_scales",
           "adapter.start", "adapter.frozen_factor", "adapter.invocation_tokens", "training.notes",
           "privacy.noise_multiplier", "privacy.ledger", "privacy.public", "privacy.internal",
-          "hospital.name", "hospital.notes"));
+          "hospital.name", "hospital.notes", "adapter.public_pairs"));
 }
 
 TEST(InheritedSettingsTest, ARunOfAnotherKindKeepsWhatProtectsTheNotes) {
