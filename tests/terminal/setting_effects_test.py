@@ -57,6 +57,7 @@ CHANGES: dict[str, tuple[object, Settings]] = {
 #: These name the run or its inputs, or limit its memory, lengths or budget. Each has tests of its own.
 NOT_OF_THE_METHOD = {
     "run.name", "adapter.start", "adapter.frozen_factor", "adapter.invocation_tokens", "training.accumulate",
+    "adapter.public_pairs",
     "training.max_note_tokens", "training.max_patient_tokens", "training.max_patient_answer_tokens",
     "training.notes_per_patient", "training.max_hospital_tokens", "training.hidden_states",
     "training.reuse_hidden_states", "training.activation_mib", "training.cache", "training.log_every",
