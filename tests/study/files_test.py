@@ -57,7 +57,7 @@ class FilesTest(StudyTest):
             for content in (b"", whole[:-40], b"[" * 100_000, b"[1]", chance.randbytes(500),
                             whole.replace(b'"version": 1', b'"version": -1e99')):
                 self.refused(kind, content, "damaged")
-            self.refused(kind, whole + b" " * 2**25, "larger|limit")
+            self.refused(kind, whole + b" " * (288 << 20), "larger|limit")
             self.refused(kind, whole.replace(b'"version": 1', b'"version": 2'), "version 2, but .* version 1")
             for place in chance.sample(range(len(whole)), 15):
                 changed = whole[:place] + bytes([whole[place] ^ 1]) + whole[place + 1:]
