@@ -38,6 +38,9 @@ std::span<const DecodingSetting> decoding_settings() {
       {"quote_threshold", &Decoding::quote_threshold, 0, 1, "from 0 to 1",
        "Score above which an adapter's sentence selector quotes a sentence of the input in the "
        "answer; 1: no quotes"},
+      {"mention_bonus", &Decoding::mention_bonus, 0, 100, "from 0 to 100",
+       "Amount that a listed value's logit gains for each rare piece of its name in the input; 0: "
+       "none"},
       {"loop_guard", &Decoding::loop_guard, 0, 1, "true or false",
        "End an answer that repeats itself more often than its input does, without the repeats"}};
   return settings;

@@ -28,6 +28,7 @@ struct Decoding {
   bool loop_guard = false;
   double guidance_scale = 1;
   double quote_threshold = 0.3;
+  double mention_bonus = 3;
 
   bool samples() const { return temperature > 0; }
   bool is_guided() const { return guidance_scale != 1; }

@@ -3,7 +3,7 @@
 hippocrypt_extend(notes COLD annotations formats registry)
 hippocrypt_extend(task
   VECTORIZED heads/names/context_matcher.cpp heads/names/name_head.cpp heads/names/name_matcher.cpp
-             heads/names/name_matches.cpp heads/names/name_predictor.cpp heads/names/phrase_matcher.cpp
+             heads/names/name_predictor.cpp
   HOT terms heads/assertion_pooling.cpp heads/case_head.cpp heads/head.cpp heads/head_loss.cpp heads/link_pairs.cpp
       heads/mention_chain.cpp heads/mention_loss.cpp heads/word_head.cpp
   COLD classification extraction heads)

@@ -67,8 +67,7 @@ INTO_CLINICAL: dict[str, list[str]] = {
     "federation/client/data/value_check.cpp": ["classification/unlisted_values"],
     "federation/client/evaluation/patient_counter.cpp": ["classification/label_task"],
     "federation/client/features/synthetic_units.cpp": ["heads/head_sequences"],
-    "federation/client/training/feature_sources.cpp": [
-        "heads/head_loss", "heads/names/name_matches"],
+    "federation/client/training/feature_sources.cpp": ["heads/head_loss"],
     "task/answers/answer_report.cpp": ["terms/answer_findings"],
 }
 # Public headers that count as a part of base/.

@@ -8,4 +8,5 @@ hippocrypt_library(notes COLD notes LIBS text_encoding
 hippocrypt_library(task_config VECTORIZED config/note_words.cpp config/word_selection.cpp
   COLD config generation/example_texts.cpp
   LIBS base PRIVATE PkgConfig::RE2 PkgConfig::UTF8PROC)
-hippocrypt_library(task COLD . LIBS task_config model_text notes PRIVATE privacy_deidentify PkgConfig::RE2 PkgConfig::UTF8PROC)
+hippocrypt_library(task VECTORIZED names COLD . LIBS task_config model_text notes
+  PRIVATE privacy_deidentify PkgConfig::RE2 PkgConfig::UTF8PROC)

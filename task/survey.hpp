@@ -14,6 +14,7 @@
 #include "hippocrypt/result.hpp"
 #include "task/code_list.hpp"
 #include "task/config/annotated.hpp"
+#include "task/config/answer_form.hpp"
 #include "task/example.hpp"
 #include "task/notes/note_file.hpp"
 
@@ -45,13 +46,6 @@ struct TaskProposal {
 struct TaskSummary {
   std::string text;          ///< the task, its values with their counts, and what is left out
   std::string warning = {};  ///< of values that few patients have
-};
-
-/// Counts the written answers in which a field has a value that its list lacks.
-struct UnlistedAnswers {
-  std::string field;
-  std::size_t notes = 0;
-  bool are_most = false;
 };
 
 class TaskSurvey {

@@ -47,24 +47,17 @@ bool TaskSurvey::has_coded_answers() const {
 }
 
 std::vector<UnlistedAnswers> TaskSurvey::unlisted_answers(const TaskConfig& task) const {
-  const AnswerForm form{task};
-  std::vector<std::size_t> notes(form.fields().size());
-  for (const auto& [cell, tally] : answers_) {
-    for (const std::size_t field : form.unlisted_fields(cell.front())) notes[field] += tally.notes;
-  }
-  std::vector<UnlistedAnswers> unlisted;
-  for (const auto& [field, count] : std::views::zip(form.fields(), notes)) {
-    if (count > 0) unlisted.push_back({field.name, count, 2 * count > prompts_.notes});
-  }
-  return unlisted;
+  std::map<std::string, std::size_t> notes_of_answer;
+  for (const auto& [cell, tally] : answers_) notes_of_answer[cell.front()] += tally.notes;
+  return task::unlisted_answers(AnswerForm{task}, notes_of_answer);
 }
 
 std::string TaskSurvey::code_advice(const TaskConfig& task) const {
   if (!has_coded_answers()) return {};
   return fmt::format(
-      "These answers look like codes. A classifier trains in minutes, and "
-      "loses less to noise: at epsilon 8 it codes 63 % of emergency visits exactly, and a small "
-      "decoder 47 %. For a classifier, give {} in place of --answer "
+      "These answers look like codes. At epsilon 8, a classifier codes 63 % of emergency visits "
+      "exactly, and trains in minutes. A small decoder codes 47 %, or with public lists as many in "
+      "thirty times the time. For a classifier, give {} in place of --answer "
       "(docs/how-to/choosing-a-coder.md).\n",
       classifier_flags(task));
 }

@@ -99,7 +99,7 @@ class DecoderRecipe : OpenSettings {
     }
     if (type_of(config_.task).has_free_answers) {
       reach_more_patients();
-      if (!config_.dp_forward) {
+      if (!config_.dp_forward && config_.task.answer_values->empty()) {
         set("adapter.sentence_selector", config_.adapter.sentence_selector, true,
             "it finds the sentences that a stock answer leaves out");
       }

@@ -9,10 +9,10 @@
 #include "clinical/heads/assertion_head.hpp"
 #include "clinical/heads/head_loss.hpp"
 #include "clinical/heads/link_head.hpp"
-#include "clinical/heads/names/name_matches.hpp"
 #include "clinical/terms/term_list.hpp"
 #include "clinical/terms/term_stems.hpp"
 #include "task/config/head_traits.hpp"
+#include "task/names/name_matches.hpp"
 
 namespace hippocrypt::task {
 namespace {

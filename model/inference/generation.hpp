@@ -56,6 +56,8 @@ struct TokenLogprob {
 struct TokenScore {
   TokenLogprob chosen;
   std::vector<TokenLogprob> likeliest;
+  /// With a filter, it is the calibrated probability among the tokens that were allowed.
+  float share_of_choices = 1;
 };
 
 struct GeneratedSequence {
@@ -79,7 +81,12 @@ struct ChosenToken {
   bool is_last = false;  ///< the answer ends with it
 };
 
-/// Its two functions run on the thread that computes, so they must not wait for anything.
+/// Changes the logits of the tokens that a filter allows behind `text`. `next` has the bytes of
+/// each, and none for a token that ends the text.
+using ChoiceBias = std::function<void(std::string_view text, std::span<const std::string_view> next,
+                                      std::span<float> logits)>;
+
+/// Its functions run on the thread that computes, so they must not wait for anything.
 struct GenerationRequest {
   std::vector<std::uint32_t> prompt;
   GenerationOptions options = {};
@@ -89,6 +96,7 @@ struct GenerationRequest {
   /// Takes the place of the sampler, and gets the logits after the penalties. It is for one copy
   /// without beams.
   std::function<Result<ChosenToken>(std::span<const float> logits)> choose = {};
+  ChoiceBias bias = {};
   /// A conversation's own cache, which holds a beginning of the prompt without its last token.
   /// Afterwards it holds a beginning of the prompt and the first copy.
   KvCache* history = nullptr;

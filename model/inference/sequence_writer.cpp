@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "model/transformer/sampling.hpp"
 
@@ -14,6 +15,16 @@ std::vector<float> logits_of_choices(std::span<const TokenFilter::Choice> choice
   std::vector<float> own(choices.size());
   for (std::size_t i = 0; i < choices.size(); ++i) own[i] = logits[choices[i].token];
   return own;
+}
+
+float share_of_choices(std::uint32_t token, std::span<const TokenFilter::Choice> choices,
+                       std::span<const float> logits) {
+  // Models are too sure of their choices. This calibrates them on NEISS's development split.
+  constexpr float temperature = 2;
+  float relative_sum = 0;
+  for (const TokenFilter::Choice& choice : choices)
+    relative_sum += std::exp((logits[choice.token] - logits[token]) / temperature);
+  return relative_sum > 1 ? 1 / relative_sum : 1;
 }
 
 }  // namespace
@@ -32,10 +43,12 @@ Status SequenceWriter::write(NextLogits logits) {
     HIPPOCRYPT_TRY(penalised, guided_logprobs(options().decoding, logits));
   }
   apply_penalties(options().decoding, request_->prompt, sequence_.tokens, penalised);
-  HIPPOCRYPT_TRY(const ChosenToken chosen, choose(penalised));
+  HIPPOCRYPT_TRY(const Choices choices, biased_choices(penalised));
+  HIPPOCRYPT_TRY(const ChosenToken chosen, choose(choices, penalised));
   if (const auto likeliest = options().logprobs) {
     HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits.own));
     sequence_.scores.push_back(score_token(logprobs, chosen.token, *likeliest));
+    sequence_.scores.back().share_of_choices = share_of_choices(chosen.token, choices, penalised);
   }
   append(chosen);
   return {};
@@ -45,12 +58,12 @@ Result<std::vector<SequenceWriter::Extension>> SequenceWriter::extensions(NextLo
                                                                           std::size_t count) const {
   HIPPOCRYPT_TRY(std::vector<float> penalised, guided_logprobs(options().decoding, logits));
   apply_penalties(options().decoding, request_->prompt, sequence_.tokens, penalised);
+  HIPPOCRYPT_TRY(Choices choices, biased_choices(penalised));
   std::vector<Extension> found;
   if (options().filter == nullptr) {
     for (const auto [token, logprob] : highest_logprobs(penalised, count))
       found.push_back({{token, state_}, logprob, false, {}});
   } else {
-    HIPPOCRYPT_TRY(Choices choices, allowed_choices(penalised.size()));
     const std::uint32_t best = likeliest(logits_of_choices(choices, penalised), 1).front();
     const bool shortens = !options().filter->fits(choices[best], room());
     HIPPOCRYPT_TRY_VOID(keep_fitting(choices));
@@ -59,7 +72,10 @@ Result<std::vector<SequenceWriter::Extension>> SequenceWriter::extensions(NextLo
   }
   if (const auto others = options().logprobs) {
     HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits.own));
-    for (Extension& one : found) one.score = score_token(logprobs, one.choice.token, *others);
+    for (Extension& one : found) {
+      one.score = score_token(logprobs, one.choice.token, *others);
+      one.score.share_of_choices = share_of_choices(one.choice.token, choices, penalised);
+    }
   }
   return found;
 }
@@ -85,6 +101,24 @@ Result<SequenceWriter::Choices> SequenceWriter::allowed_choices(std::size_t voca
                "model or change the schema"};
 }
 
+/// Returns the filter's choices, or none without a filter, and adds the request's bias to their
+/// logits.
+Result<SequenceWriter::Choices> SequenceWriter::biased_choices(std::span<float> logits) const {
+  const TokenFilter* const filter = options().filter;
+  if (filter == nullptr) return Choices{};
+  HIPPOCRYPT_TRY(Choices choices, allowed_choices(logits.size()));
+  if (!request_->bias) return choices;
+  std::string text;
+  for (const std::uint32_t token : sequence_.tokens) text += filter->bytes_of(token);
+  std::vector<std::string_view> next;
+  next.reserve(choices.size());
+  for (const TokenFilter::Choice& choice : choices) next.push_back(filter->bytes_of(choice.token));
+  std::vector<float> biased = logits_of_choices(choices, logits);
+  request_->bias(text, next, biased);
+  for (std::size_t i = 0; i < choices.size(); ++i) logits[choices[i].token] = biased[i];
+  return choices;
+}
+
 /// Keeps the choices after which the filter's text can still be finished.
 Status SequenceWriter::keep_fitting(Choices& choices) const {
   std::erase_if(choices, [&](const auto& one) { return !options().filter->fits(one, room()); });
@@ -94,18 +128,18 @@ Status SequenceWriter::keep_fitting(Choices& choices) const {
 
 /// The first draw ignores the limit. So a text that was never shortened is the one that any higher
 /// limit gives.
-Result<ChosenToken> SequenceWriter::choose(std::span<float> logits) {
+Result<ChosenToken> SequenceWriter::choose(const Choices& choices, std::span<float> logits) {
   if (request_->choose) return request_->choose(logits);
   if (options().filter == nullptr) {
     HIPPOCRYPT_TRY(const std::uint32_t token, draw(logits));
     return ChosenToken{token};
   }
-  HIPPOCRYPT_TRY(Choices choices, allowed_choices(logits.size()));
   HIPPOCRYPT_TRY(TokenFilter::Choice choice, draw(choices, logits));
   if (!options().filter->fits(choice, room())) {
     is_shortened_ = true;
-    HIPPOCRYPT_TRY_VOID(keep_fitting(choices));
-    HIPPOCRYPT_TRY(choice, draw(choices, logits));
+    Choices fitting = choices;
+    HIPPOCRYPT_TRY_VOID(keep_fitting(fitting));
+    HIPPOCRYPT_TRY(choice, draw(fitting, logits));
   }
   state_ = choice.after;
   return ChosenToken{choice.token};

@@ -38,8 +38,9 @@ class SequenceWriter {
   const GenerationOptions& options() const { return request_->options; }
   std::size_t room() const { return limit_ - sequence_.tokens.size(); }
   Result<Choices> allowed_choices(std::size_t vocab) const;
+  Result<Choices> biased_choices(std::span<float> logits) const;
   Status keep_fitting(Choices& choices) const;
-  Result<ChosenToken> choose(std::span<float> logits);
+  Result<ChosenToken> choose(const Choices& choices, std::span<float> logits);
   Result<std::uint32_t> draw(std::span<float> logits);
   Result<TokenFilter::Choice> draw(const Choices& choices, std::span<const float> logits);
   void append(ChosenToken chosen);

@@ -38,10 +38,10 @@ class TokenFilter {
   bool is_complete(State state);
   /// Returns whether choices were left out because the automaton reached its memory limit.
   bool is_full() const { return automaton_.is_full(); }
-
- private:
   /// Returns the bytes that `token` adds to a text; none for a special token or one that ends it.
   std::string_view bytes_of(TokenId token) const;
+
+ private:
   State after(State state, std::string_view text);
   std::size_t tokens_to_end(State state);
 

@@ -211,6 +211,23 @@ std::string AnswerForm::respelled(std::string_view answer, bool keeps_unlisted) 
   return text.append(answer.substr(copied));
 }
 
+std::vector<UnlistedAnswers> unlisted_answers(
+    const AnswerForm& form, const std::map<std::string, std::size_t>& notes_of_answer) {
+  constexpr std::size_t least_telling_notes = 10;
+  std::size_t all = 0;
+  std::vector<std::size_t> counts(form.fields().size());
+  for (const auto& [answer, notes] : notes_of_answer) {
+    all += notes;
+    for (const std::size_t field : form.unlisted_fields(answer)) counts[field] += notes;
+  }
+  std::vector<UnlistedAnswers> unlisted;
+  for (const auto& [field, count] : std::views::zip(form.fields(), counts)) {
+    if (count > 0)
+      unlisted.push_back({field.name, count, 2 * count > all && count >= least_telling_notes});
+  }
+  return unlisted;
+}
+
 std::vector<std::string> composed_columns(const std::string& answer_column) {
   std::vector<std::string> names;
   for (const Placeholder& one : find_placeholders(typed_template(answer_column))) {

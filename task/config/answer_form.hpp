@@ -3,6 +3,7 @@
 // task.answer_column gives the fields. Without one, they are those of task.answer_values, with "; "
 // between them.
 
+#include <map>
 #include <span>
 
 #include "task/config/task_config.hpp"
@@ -67,6 +68,18 @@ class AnswerForm {
   std::string opening_;
   std::vector<AnswerField> fields_;
 };
+
+/// Counts the written answers in which a field has a value that its list lacks.
+struct UnlistedAnswers {
+  std::string field;
+  std::size_t notes = 0;
+  bool are_most = false;  ///< They are also too many to be chance.
+};
+
+/// Takes the number of notes with each answer. Returns an entry for each field that has such
+/// answers.
+std::vector<UnlistedAnswers> unlisted_answers(
+    const AnswerForm& form, const std::map<std::string, std::size_t>& notes_of_answer);
 
 /// Returns the fields that a template names, or none for the name of a single column.
 std::vector<std::string> composed_columns(const std::string& answer_column);

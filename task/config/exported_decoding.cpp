@@ -27,7 +27,8 @@ ExportedDecoding export_decoding(const Decoding& decoding, OtherSoftware softwar
         key == "repetition_penalty" || setting.value_in(decoding) != setting.value_in({});
     if (of_sampling.contains(key)) is_needed = decoding.samples();
     if (key == "length_penalty") is_needed &= decoding.num_beams > 1;
-    if (key == "quote_threshold") continue;  // The model card describes the selector itself.
+    // The model card has passages of its own about the selector and the lists.
+    if (key == "quote_threshold" || key == "mention_bonus") continue;
     if (!is_needed) continue;
     if (lacking.contains(key)) {
       exported.missing.push_back(key);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "model/transformer/decoder.hpp"
 #include "task/answers/answer_task.hpp"
@@ -11,6 +10,7 @@
 #include "task/config/answer_form.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/generation/answer_prompt.hpp"
+#include "task/generation/chosen_tokens.hpp"
 #include "task/generation/tasks.hpp"
 #include "task/generation/text_writer.hpp"
 
@@ -59,6 +59,10 @@ Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& 
   TokenSequence sequence{prompt.tokens, std::vector<bool>(prompt.tokens.size())};
   sequence.input_tokens = codec.input_tokens(sequence.size());
   sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
+  if (!codec.task.answer_values->empty()) {
+    sequence.learned.append_range(
+        learned_answer_tokens(*AnswerForm::of(codec.task), codec.tokenizer, prompt.tokens, answer));
+  }
   sequence.learned.resize(sequence.size(), true);
   if (codec.labels_sentences)
     sequence.labelled_input = label_input(bare_input(asked.back().content, codec.task), text);
@@ -87,6 +91,14 @@ void add_or_continue(TokenSequence next, Sequences& sequences) {
   sequences.push_back(std::move(next));
 }
 
+/// Removes the last tokens that the lists force and that are not learned.
+void drop_unlearned_end(TokenSequence& sequence) {
+  const auto last = std::ranges::find_last(sequence.learned, true);
+  if (last.empty()) return;
+  sequence.learned.erase(last.begin() + 1, last.end());
+  sequence.tokens.resize(sequence.learned.size());
+}
+
 WritingOptions table_writing(const Request& request) {
   WritingOptions options;
   options.max_tokens = request.task.max_answer_tokens;
@@ -97,30 +109,6 @@ WritingOptions table_writing(const Request& request) {
   options.seeds_by_prompt = true;
   if (!request.task.answer_values->empty()) options.logprobs = 0;
   return options;
-}
-
-/// Multiplies the probabilities of each field's tokens, among which is the one that ends it. They
-/// are the model's own, so a value that the lists have forced has a low confidence.
-std::vector<double> field_confidences(const AnswerForm& form, const model::Tokenizer& tokenizer,
-                                      std::span<const model::TokenScore> scores) {
-  if (scores.empty()) return {};
-  std::string text;
-  std::vector<std::size_t> ends;
-  for (const model::TokenScore& score : scores) {
-    text += tokenizer.parts().tokens.at(score.chosen.token);
-    ends.push_back(text.size());
-  }
-  const std::vector<AnswerPart> parts = form.split(text);
-  std::vector<double> confidences(parts.size(), 1);
-  for (std::size_t i = 0, field = 0; i < scores.size(); ++i) {
-    while (field + 1 < parts.size() && parts[field + 1].begin < ends[i]) ++field;
-    confidences[field] *= std::exp(double{scores[i].chosen.logprob});
-  }
-  // The token that has ended the answer early has also left the other fields blank.
-  for (std::size_t field = 1; field < parts.size(); ++field) {
-    if (parts[field].begin >= text.size()) confidences[field] = confidences[field - 1];
-  }
-  return confidences;
 }
 
 class AnswerWriter final : public Predictor {
@@ -214,6 +202,7 @@ class GeneratedAnswers final : public AnswerTask {
       asked.push_back({std::string{to_string(turn.role)}, std::move(turn.text)});
     }
     if (sequences.empty()) return builder.unannotated();
+    std::ranges::for_each(sequences, drop_unlearned_end);
     ++builder.report.notes;
     for (const TokenSequence& sequence : sequences) builder.report.tokens += sequence.size();
     return sequences;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstring>
 #include <deque>
+#include <ranges>
 
 #include "base/byte_reader.hpp"
 #include "base/guarded_call.hpp"
@@ -12,6 +13,7 @@
 #include "model/inference/json_schema.hpp"
 #include "model/transformer/decoder.hpp"
 #include "task/generation/answer_constraint.hpp"
+#include "task/generation/mentioned_values.hpp"
 #include "task/generation/quote_lines.hpp"
 #include "task/generation/text_stream.hpp"
 
@@ -136,7 +138,9 @@ TextWriter::TextWriter(TaskModel& model, const TaskConfig& asked)
     : model_{model},
       codec_{model.codec(asked)},
       stop_tokens_{model.stop_tokens()},
-      engine_{engine_for(model, asked)} {}
+      engine_{engine_for(model, asked)} {
+  if (!asked.answer_values->empty()) mentions_ = std::make_shared<const MentionedValues>(asked);
+}
 
 Status TextWriter::share() {
   is_shared_ = true;
@@ -159,14 +163,17 @@ Result<std::shared_ptr<model::TokenFilter>> TextWriter::filter_of(const WritingO
 }
 
 /// A caller's schema replaces the task's lists, which do not hold for raw text either.
+bool TextWriter::keeps_to_lists(std::span<const Prompt> prompts,
+                                const WritingOptions& options) const {
+  return mentions_ && !options.filter && options.json_schema.empty() &&
+         std::ranges::all_of(prompts, &Prompt::wants_answer);
+}
+
 Result<std::shared_ptr<model::TokenFilter>> TextWriter::filter_for(std::span<const Prompt> prompts,
                                                                    const WritingOptions& options) {
-  HIPPOCRYPT_TRY(auto filter, filter_of(options));
-  if (filter || codec_.task.answer_values->empty() ||
-      !std::ranges::all_of(prompts, &Prompt::wants_answer))
-    return filter;
+  if (!keeps_to_lists(prompts, options)) return filter_of(options);
   if (!is_shared_ && of_lists_ && !of_lists_->is_full()) return of_lists_;
-  filter = std::make_shared<model::TokenFilter>(
+  auto filter = std::make_shared<model::TokenFilter>(
       codec_.tokenizer, answer_automaton(*AnswerForm::of(codec_.task)), stop_tokens_);
   if (!is_shared_) of_lists_ = filter;
   return filter;
@@ -234,10 +241,12 @@ Result<std::vector<WrittenText>> TextWriter::write(std::span<const Prompt> promp
   // A quote would break a schema or the lists.
   const model::SentenceSelector selector = filter ? model::SentenceSelector{} : model_.selector();
   std::vector<SelectedSentences> selected;
-  for (std::size_t i = 0; i < prompts.size(); ++i) {
-    open.add(codec_.tokenizer, prompts[i], call.requests[i]);
-    selected.emplace_back(selector, prompts[i].input,
-                          call.requests[i].options.decoding.quote_threshold);
+  const bool has_lists = keeps_to_lists(prompts, options);
+  for (const auto& [prompt, request] : std::views::zip(prompts, call.requests)) {
+    const Decoding& decoding = request.options.decoding;
+    open.add(codec_.tokenizer, prompt, request);
+    selected.emplace_back(selector, prompt.input, decoding.quote_threshold);
+    if (has_lists) request.bias = mentions_->bias_for(prompt.input, decoding.mention_bonus);
   }
   // An answer that quotes may replace is sent only at its end.
   const bool sends_pieces = selected.empty() || !selected.front().are_expected();

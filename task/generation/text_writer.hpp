@@ -8,6 +8,8 @@
 
 namespace hippocrypt::task {
 
+class MentionedValues;
+
 /// Adds what only the product's own callers ask for.
 struct WritingOptions : GenerateOptions {
   std::vector<std::string> stop_texts = {};  ///< A text ends before the first of them.
@@ -69,6 +71,7 @@ class TextWriter {
   model::EngineCounts counts() const { return engine_.counts(); }
 
  private:
+  bool keeps_to_lists(std::span<const Prompt> prompts, const WritingOptions& options) const;
   Result<std::shared_ptr<model::TokenFilter>> filter_for(std::span<const Prompt> prompts,
                                                          const WritingOptions& options);
   Result<model::GenerationCall> call_of(std::span<const Prompt> prompts,
@@ -79,6 +82,7 @@ class TextWriter {
   TextCodec codec_;
   TokenIds stop_tokens_;
   model::GenerationEngine engine_;
+  std::shared_ptr<const MentionedValues> mentions_;  ///< is null for a task without lists
   bool is_shared_ = false;
   std::string schema_;  ///< is the last one, whose filter is kept because it is slow to warm up
   std::shared_ptr<model::TokenFilter> filter_, of_lists_;

@@ -1,5 +1,6 @@
 #include "task/scoring/note_blind_model.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 
@@ -13,15 +14,17 @@ std::uint64_t extended_hash(std::uint64_t hash, std::uint32_t token) {
   return mixed ^ (mixed >> 29U);
 }
 
-/// Returns the hashes of what precedes a token, the empty context first. All tokens that are not
-/// learned count as the same one.
+/// Returns the hashes of what precedes a token, the empty context first. All tokens before the
+/// first answer count as the same one.
 std::array<std::uint64_t, longest_context + 1> contexts_before(const TokenSequence& sequence,
                                                                std::size_t place) {
   std::array<std::uint64_t, longest_context + 1> hashes{};
+  const auto prompt_tokens = static_cast<std::size_t>(std::ranges::find(sequence.learned, true) -
+                                                      sequence.learned.begin());
   for (std::size_t back = 1; back <= longest_context; ++back) {
-    const bool is_learned = back <= place && sequence.learned[place - back];
-    hashes[back] = extended_hash(hashes[back - 1],
-                                 is_learned ? sequence.tokens[place - back] : UINT32_MAX - 1);
+    const bool is_seen = prompt_tokens + back <= place;
+    hashes[back] =
+        extended_hash(hashes[back - 1], is_seen ? sequence.tokens[place - back] : UINT32_MAX - 1);
   }
   return hashes;
 }

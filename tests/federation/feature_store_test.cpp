@@ -9,7 +9,6 @@
 #include <set>
 
 #include "base/gemm/gemm.hpp"
-#include "clinical/heads/names/name_matches.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
@@ -18,6 +17,7 @@
 #include "federation/server/product_server.hpp"
 #include "model/linear/model_packer.hpp"
 #include "model/transformer/transformer.hpp"
+#include "task/names/name_matches.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/testing_program/step_prf.hpp"

@@ -62,7 +62,10 @@ class AnswerFields(ProgramTest):
         valid = {f"{harm}; {part}".strip() for harm in ("", *HARMS.values()) for part in ("", *PARTS.values())} | {""}
         rows = self.rows()
         self.assertLessEqual({row["answer"] for row in rows}, valid)
-        self.assertLess(max(row["harm_confidence"] for row in rows), 0.1)
+        for flags in ((), ("--num-beams=3",)):
+            for text, harm in (("a sting", "sting"), ("thermal injury", "burn, thermal")):
+                self.assertRegex(self.succeed("generate", "--run=study", f"--prompt={text}", "--mention-bonus=100",
+                                              *flags), rf"^\s*{harm};")
         for flags in (("--num-beams=3",), ("--temperature=2",)):
             self.assertIn(self.succeed("generate", "--run=study", "--prompt=knife", *flags).strip(), valid)
         self.assertIn(self.chat_answer("knife"), valid)
@@ -92,6 +95,7 @@ class AnswerFields(ProgramTest):
         self.assertRegex(self.succeed("eval", "generation", "--run=study"), r"\n *part +the commonest answer +accuracy")
 
     def test_a_list_that_does_not_fit_is_refused(self) -> None:
+        self.write_visits(VISITS * 2)
         for table, cause in (("field,name\nward,north\n", "lists no field"), ("name\ncut\n", "a column 'field'"),
                              ("field,name\nharm,bite\n", "most answers have a value of 'harm'")):
             (self.folder / "list.csv").write_text(table)

@@ -9,28 +9,26 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "task/names/phrase_matcher.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 using NamePhrase = std::vector<std::string>;
 
-/// A phrase tells nothing if more than this share and this number of names have each of its words.
-constexpr double usual_word_share = 0.02, least_usual_names = 10;
 constexpr std::size_t shortest_word_part = 3;
 
-/// Leaves out brackets, and cuts the name at commas, slashes, "and" and "or".
+/// Keeps the spelling of the words, which the matcher of phrases does not need.
 std::vector<NamePhrase> phrases_in_name(std::string_view name) {
-  // A list that limits the length of its names may lack the closing bracket.
-  static const RE2 brackets{R"(\([^)]*\)?|\[[^]]*\]?)"}, separators{"[,;/]| or | and "};
-  std::string bare = lower(name);
-  RE2::GlobalReplace(&bare, brackets, " ");
-  RE2::GlobalReplace(&bare, separators, ",");
-  std::vector<NamePhrase> phrases;
-  for (std::string_view rest = bare; !rest.empty();) {
-    if (NamePhrase words = spaced_words(cut_at(rest, ',')); !words.empty())
-      phrases.push_back(std::move(words));
+  std::vector<NamePhrase> phrases(1);
+  for (std::string& word : spaced_words(task::with_or_between_phrases(lower(name)))) {
+    if (word == "or" || word == "and") {
+      phrases.emplace_back();
+    } else {
+      phrases.back().push_back(std::move(word));
+    }
   }
+  std::erase(phrases, NamePhrase{});
   if (phrases.empty()) phrases.push_back({lower(name)});
   return phrases;
 }
@@ -64,11 +62,9 @@ ValueMentions::ValueMentions(const task::AnswerField& field) {
     for (const std::string& word : phrases_[value.name] | std::views::join)
       names_of_word[word].insert(value.name);
   }
-  const double most =
-      std::max(least_usual_names, usual_word_share * static_cast<double>(field.values.size()));
   const auto tells_nothing = [&](const Phrase& phrase) {
     return std::ranges::all_of(phrase, [&](const std::string& word) {
-      return static_cast<double>(names_of_word[word].size()) > most;
+      return task::is_common_word(names_of_word[word].size(), field.values.size());
     });
   };
   for (std::vector<Phrase>& phrases : phrases_ | std::views::values) {

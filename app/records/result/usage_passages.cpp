@@ -263,7 +263,10 @@ Passage grammar_passage() {
           .paragraphs = {"Hippocrypt writes only the listed values. Other software needs their "
                          "grammar for that, which is answer.gbnf in this folder. Add its text to "
                          "each request, in the first way for llama.cpp and the second for vLLM. "
-                         "The lines for transformers and Ollama can write other values."},
+                         "The lines for transformers and Ollama can write other values.",
+                         "Hippocrypt also favours the values whose names the input mentions, which "
+                         "other software does not. To measure the adapter as that software runs "
+                         "it, give --mention-bonus 0 to hippocrypt eval generation."},
           .code = R"({"grammar": TEXT}
 {"structured_outputs": {"grammar": TEXT}})"};
 }

@@ -4,8 +4,8 @@
 
 #include <unordered_map>
 
-#include "clinical/heads/names/name_matches.hpp"
 #include "task/config/note_words.hpp"
+#include "task/names/name_matches.hpp"
 
 namespace hippocrypt::task {
 

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "clinical/heads/case_head.hpp"
-#include "clinical/heads/names/name_matches.hpp"
+#include "task/names/name_matches.hpp"
 
 namespace hippocrypt::task {
 

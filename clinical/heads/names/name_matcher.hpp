@@ -2,10 +2,10 @@
 // Compares a text with all names of a task's labels, in one pass over its words.
 
 #include "clinical/heads/names/context_matcher.hpp"
-#include "clinical/heads/names/name_matches.hpp"
-#include "clinical/heads/names/phrase_matcher.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/note_words.hpp"
+#include "task/names/name_matches.hpp"
+#include "task/names/phrase_matcher.hpp"
 
 namespace hippocrypt::task {
 

@@ -25,20 +25,19 @@ std::string how_to_map_values() {
 Status check_answers_fit(const task::TaskConfig& task, const HospitalConfig& hospital,
                          std::span<const notes::Note> notes) {
   if (task.answer_values->empty()) return {};
-  const task::AnswerForm form{task};
-  std::vector<std::size_t> unlisted(form.fields().size());
-  for (const notes::Note& note : notes) {
-    for (const std::size_t field : form.unlisted_fields(task::last_exchange(note, task).reference))
-      ++unlisted[field];
+  std::map<std::string, std::size_t> notes_of_answer;
+  for (const notes::Note& note : notes)
+    ++notes_of_answer[task::last_exchange(note, task).reference];
+  for (const auto& unlisted : unlisted_answers(task::AnswerForm{task}, notes_of_answer)) {
+    if (!unlisted.are_most) continue;
+    return Error{
+        Errc::invalid_config,
+        fmt::format(
+            "{}: most answers have a value of '{}' that task.answer_values does not list, so "
+            "the run does not start and nothing is charged; export the listed codes or names",
+            hospital.name, shown(unlisted.field))};
   }
-  const auto most = std::ranges::max_element(unlisted);
-  if (2 * *most <= notes.size() || *most < least_unfit_cases) return {};
-  return Error{
-      Errc::invalid_config,
-      fmt::format("{}: most answers have a value of '{}' that task.answer_values does not list, so "
-                  "the run does not start and nothing is charged; export the listed codes or names",
-                  hospital.name,
-                  shown(form.fields()[static_cast<std::size_t>(most - unlisted.begin())].name))};
+  return {};
 }
 
 }  // namespace

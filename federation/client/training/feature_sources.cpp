@@ -3,10 +3,10 @@
 #include <numeric>
 
 #include "clinical/heads/head_loss.hpp"
-#include "clinical/heads/names/name_matches.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/gradient_source.hpp"
+#include "task/names/name_matches.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -4,11 +4,17 @@
 
 #include <unordered_map>
 
-#include "clinical/heads/names/name_matches.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/note_words.hpp"
+#include "task/names/name_matches.hpp"
 
 namespace hippocrypt::task {
+
+/// Returns a name without its brackets, and with "or" in place of commas, semicolons and slashes.
+std::string with_or_between_phrases(std::string_view name);
+
+/// Returns whether the names of so many labels have a word that it tells nothing.
+bool is_common_word(std::size_t labels_with_word, std::size_t labels);
 
 /// Any number of threads may use it.
 class PhraseMatcher {

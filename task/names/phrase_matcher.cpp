@@ -1,4 +1,4 @@
-#include "clinical/heads/names/phrase_matcher.hpp"
+#include "task/names/phrase_matcher.hpp"
 
 #include <re2/re2.h>
 
@@ -18,8 +18,6 @@ constexpr std::size_t ending_words = 6;
 constexpr double least_share = 0.45;
 /// A phrase of this weight is about two rare words long. The feature for it ends at 1.5.
 constexpr double long_phrase_weight = 40, most_phrase_weight = 1.5;
-/// A word is left out of phrases if more than this share and this number of the labels have it.
-constexpr double common_word_share = 0.02, least_common_labels = 10;
 
 struct SpelledWord {
   WordHash hash = 0;
@@ -29,12 +27,8 @@ using SpelledPhrase = std::vector<SpelledWord>;
 
 /// Cuts a name at commas, slashes, "and" and "or", and leaves out brackets, stop words and numbers.
 std::vector<SpelledPhrase> phrases_of(std::string_view name) {
-  // A list that limits the length of its names may lack the closing bracket.
-  static const RE2 brackets{R"(\([^)]*\)?|\[[^]]*\]?)"}, separators{"[,;/]"};
   static const std::vector<WordHash> joining = read_note_words("and or y o").words;
-  std::string bare{name};
-  RE2::GlobalReplace(&bare, brackets, " ");
-  RE2::GlobalReplace(&bare, separators, " or ");
+  const std::string bare = with_or_between_phrases(name);
   const NoteWords read = read_note_words(bare, true, Spelling::keep);
   std::vector<SpelledPhrase> phrases(1);
   for (std::size_t at = 0; at < read.words.size(); ++at) {
@@ -56,10 +50,8 @@ std::vector<std::vector<SpelledPhrase>> telling_phrases(std::size_t labels,
     for (const SpelledWord& word : all.back() | std::views::join)
       labels_of_word[word.hash].insert(name.label);
   }
-  const double most =
-      std::max(least_common_labels, common_word_share * static_cast<double>(labels));
   const auto is_common = [&](const SpelledWord& word) {
-    return static_cast<double>(labels_of_word[word.hash].size()) > most;
+    return is_common_word(labels_of_word[word.hash].size(), labels);
   };
   for (std::vector<SpelledPhrase>& phrases : all) {
     if (!std::ranges::all_of(phrases | std::views::join, is_common)) {
@@ -84,6 +76,22 @@ std::set<WordHash> pieces_of(const SpelledPhrase& phrase) {
 }
 
 }  // namespace
+
+std::string with_or_between_phrases(std::string_view name) {
+  // A list that limits the length of its names may lack the closing bracket.
+  static const RE2 brackets{R"(\([^)]*\)?|\[[^]]*\]?)"}, separators{"[,;/]"};
+  std::string bare{name};
+  RE2::GlobalReplace(&bare, brackets, " ");
+  RE2::GlobalReplace(&bare, separators, " or ");
+  return bare;
+}
+
+bool is_common_word(std::size_t labels_with_word, std::size_t labels) {
+  constexpr std::size_t least_labels = 10;
+  constexpr double least_label_share = 0.02;
+  return labels_with_word > least_labels &&
+         static_cast<double>(labels_with_word) > least_label_share * static_cast<double>(labels);
+}
 
 PhraseMatcher::PhraseMatcher(std::size_t labels, std::span<const LabelName> names)
     : labels_{labels} {

@@ -1,4 +1,4 @@
-#include "clinical/heads/names/name_matches.hpp"
+#include "task/names/name_matches.hpp"
 
 #include <algorithm>
 #include <cmath>
