@@ -113,7 +113,7 @@ Result<Plan> plan_with_start(Config config, const PlanOptions& options, app::Pla
   HIPPOCRYPT_TRY(const auto document, app::Document::load(config.file(), config.overrides()));
   HIPPOCRYPT_TRY(const auto start,
                  app::PublicStart::of(document, inputs.config, RunOptions{}.runs));
-  if (start.is_trained()) {
+  if (start.is_trained) {
     HIPPOCRYPT_TRY_VOID(config.set("adapter.start", start.folder.string()));
     return plan(config, options);
   }

@@ -12,6 +12,7 @@
 #include "app/planning/placement/local_layers.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/planned_count.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "base/file.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/data/patient_unit.hpp"
@@ -58,7 +59,7 @@ Status use_remote_server(DraftOptions& options, const Dialogue& user) {
 void send_notes_once(DraftOptions& options, const Dialogue& user) {
   constexpr std::size_t least_layers = 8;
   const auto shape = model::open_config(options.model);
-  const bool has_start = !options.start.empty() || options.plans_start;
+  const bool has_start = !options.start.empty() || options.plans_start();
   if (!shape || (*shape)->is_encoder() || (*shape)->blocks < least_layers || has_start) return;
   for (const std::string& setting : options.settings) {
     for (const char* key : {"adapter.blocks", "adapter.start", "training.hidden_states", "engine.",

@@ -127,10 +127,6 @@ std::string list_setting(const char* key, std::vector<std::string> values) {
   return fmt::format("{}={}", key, value_text(rows::Field{rows::Values{&values}}));
 }
 
-std::string absolute_model(const std::string& spec) {
-  return is_there(spec) ? std::filesystem::absolute(spec).lexically_normal().string() : spec;
-}
-
 task::TaskConfig task_of_start(const DraftOptions& options) {
   const std::string start =
       options.start.empty() ? options.setting("adapter.start") : options.start;

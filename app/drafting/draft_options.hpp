@@ -83,13 +83,13 @@ struct DraftOptions {
   std::vector<NotesSource> with_splits;  ///< `notes` with their held-out files, or empty
   std::vector<std::string> frozen_factor;
   std::vector<std::string> patterns;  ///< the sentences of pattern_file
-  bool plans_start = false;           ///< The run begins with a public start.
   bool measures_weights = true;  ///< It is false if the weights may hold what patients wrote.
 
   /// Returns `settings`, followed by those for which another option stands.
   std::vector<std::string> all_settings() const;
   /// Returns the text that the last of `settings` gives `key`; empty if none does.
   std::string setting(const std::string& key) const;
+  bool plans_start() const { return !public_pairs.empty() && public_pairs != "none"; }
   bool names_labels() const { return !fields.label.empty() || !fields.label_file.empty(); }
   bool has_remote_server() const { return invites_server || !setting("server.site").empty(); }
   /// Returns whether the options name a blind server, or leave the choice to one that is invited.
@@ -117,9 +117,6 @@ std::string unquoted_setting(const std::string& value);
 
 /// Returns "KEY=[...]", as --set takes it.
 std::string list_setting(const char* key, std::vector<std::string> values);
-
-/// Returns a model or a path so that it means the same from any folder.
-std::string absolute_model(const std::string& spec);
 
 /// Returns the task of the adapter that the run continues; undeclared if there is none.
 task::TaskConfig task_of_start(const DraftOptions& options);

@@ -262,7 +262,7 @@ std::string draft_text(const DraftOptions& options, const std::vector<NotesSourc
   if (!options.start.empty()) {
     add_setting(text, "adapter.start=" + toml_string(from_folder(options.start, folder)));
   }
-  if (options.plans_start) {
+  if (options.plans_start()) {
     add_setting(text,
                 "adapter.public_pairs=" + toml_string(from_folder(options.public_pairs, folder)) +
                     "  # are learned first, at no cost in privacy");

@@ -125,7 +125,7 @@ Result<std::vector<std::string>> measure_public_factor(federation::FederationCon
 }  // namespace
 
 bool wants_public_factor(const federation::FederationConfig& config, const DraftOptions& options) {
-  return options.measures_weights && !options.plans_start && trains_on_kept_states(config) &&
+  return options.measures_weights && !options.plans_start() && trains_on_kept_states(config) &&
          takes_frozen_factor(config) &&
          std::ranges::count(config.derived, "training.learning_rate",
                             &federation::DerivedSetting::key) > 0 &&

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "app/drafting/invention/inventing_model.hpp"
 #include "app/drafting/invention/pattern_pairs.hpp"
@@ -28,8 +29,7 @@ constexpr std::size_t heldout_invented_pairs = 32;
 const char* flag_for_start(const DraftOptions& options) {
   if (!options.pattern_file.empty()) return "--patterns";
   if (!options.inventor.empty()) return "--inventor";
-  return options.public_pairs.empty() || options.public_pairs == "none" ? nullptr
-                                                                        : "--public-pairs";
+  return options.plans_start() ? "--public-pairs" : nullptr;
 }
 
 Status check_start_flags(const DraftOptions& options, bool has_start, bool has_lists) {
@@ -80,14 +80,16 @@ Status check_patterns_name_fields(const DraftOptions& options, const task::Answe
                            options.pattern_file, shown(form.fields().front().name))};
 }
 
-/// Each value of the longest list occurs several times.
+/// Each value of the longest list occurs at least once.
 std::size_t pairs_to_invent(const federation::FederationConfig& config) {
   constexpr std::size_t values_of_free_text = 160;
   const task::AnswerForm form{config.task};
   std::size_t longest = form.lists_every_field() ? 0 : values_of_free_text;
   for (const task::AnswerField& field : form.fields())
     longest = std::max(longest, field.values.size());
-  const std::size_t repeats = config.training.effort == federation::Effort::quick ? 2 : 6;
+  constexpr std::array<std::size_t, 3> repeats_by_effort{1, 2, 6};
+  const std::size_t repeats =
+      repeats_by_effort.at(static_cast<std::size_t>(config.training.effort));
   return heldout_invented_pairs +
          std::clamp(repeats * longest, fewest_invented_pairs, most_invented_pairs);
 }
@@ -123,9 +125,9 @@ Status plan_public_start(DraftOptions& options, const Dialogue& user) {
                          options.mentions("adapter.public_pairs");
   HIPPOCRYPT_TRY_VOID(check_start_flags(options, has_start, form.lists_every_field()));
   if (has_start || options.public_pairs == "none") return {};
-  options.plans_start = flag_for_start(options) != nullptr || form.lists_every_field();
-  if (options.plans_start && options.public_pairs.empty()) options.public_pairs = table_to_invent;
-  if (!options.plans_start && !options.task.answer_values->empty()) {
+  if (options.public_pairs.empty() && (!options.inventor.empty() || form.lists_every_field()))
+    options.public_pairs = table_to_invent;
+  if (!options.plans_start() && !options.task.answer_values->empty()) {
     user.note(Notice::info("public_start",
                            "no pairs are invented for a public start, because a field has no list; "
                            "--inventor lets a model write them"));
@@ -137,7 +139,7 @@ Status plan_public_start(DraftOptions& options, const Dialogue& user) {
 
 Result<Draft> add_public_pairs(DraftOptions& options, Draft draft, const Redraft& redraft,
                                const Dialogue& user) {
-  if (!options.plans_start) return draft;
+  if (!options.plans_start()) return draft;
   if (options.public_pairs != table_to_invent) {
     HIPPOCRYPT_TRY_VOID(PublicStart::of(draft.document, draft.config, "."));
     return draft;

@@ -27,9 +27,8 @@ toml::array toml_list(const std::vector<std::string>& texts) {
   return list;
 }
 
-std::string path_from_anywhere(const std::filesystem::path& path) {
-  return is_there(path) ? std::filesystem::absolute(path).lexically_normal().string()
-                        : path.string();
+std::string absolute_text(const std::filesystem::path& path) {
+  return std::filesystem::absolute(path).lexically_normal().string();
 }
 
 /// Returns whether the table of pairs has the column, or all that a template names.
@@ -102,30 +101,36 @@ std::string name_of_start(const toml::table& learning, const federation::Federat
 /// Public pairs need no blind server, but a hospital that has one may have only a client part.
 void add_machine_settings(const Document& document, const federation::FederationConfig& config,
                           toml::table& settings) {
-  settings.insert("model", toml::table{{"path", path_from_anywhere(config.model.path)}});
+  settings.insert("model", toml::table{{"path", absolute_model(config.model.path.string())}});
   if (const toml::node* engine = document.find("engine")) settings.insert("engine", *engine);
   const bool has_server = !config.server.site.empty() && config.encryption.uses_server();
   settings.insert("encryption", toml::table{{"oracle", has_server ? "auto" : "plain-int8"}});
   if (has_server)
-    settings.insert("server", toml::table{{"site", path_from_anywhere(config.server.site)}});
+    settings.insert("server", toml::table{{"site", absolute_text(config.server.site)}});
   if (config.privacy.ledger_home.empty()) return;
-  settings["privacy"].as_table()->insert(
-      "ledger_home", std::filesystem::absolute(config.privacy.ledger_home).string());
+  settings["privacy"].as_table()->insert("ledger_home", absolute_text(config.privacy.ledger_home));
 }
 
+/// Reads the pairs as the start's settings say.
 Result<std::size_t> count_pairs(const Document& document,
-                                const federation::FederationConfig& config) {
-  const toml::table given = reading_of_pairs(config);
-  notes::ReadOptions reading{.text = given["text"].value_or(""),
+                                const federation::FederationConfig& config,
+                                const toml::table& settings) {
+  const auto columns = settings["hospital"][0]["notes"];
+  notes::ReadOptions reading{.text = columns["text"].value_or(""),
                              .patient = "none",
-                             .answer = given["answer"].value_or(""),
+                             .answer = columns["answer"].value_or(""),
                              .asked = {.reads_inputs = true},
                              .pairs = {.has_second_rules = true},
                              .needs_patients = false};
-  if (pairs_have(config, config.task.input)) reading.pairs.input = config.task.input;
+  reading.pairs.input = settings["task"]["input"].value_or("");
   const auto file = notes::read_notes(config.adapter.public_pairs, reading);
   if (!file) return document.problem("adapter.public_pairs", file.error().detail);
   return std::max<std::size_t>(file->report.train_patients, 1);
+}
+
+bool has_trained_adapter(const std::filesystem::path& run) {
+  const auto record = federation::load_run_record(run);
+  return record && record->status == federation::RunStatus::finished && is_there(run / "adapter");
 }
 
 }  // namespace
@@ -146,20 +151,15 @@ Result<PublicStart> PublicStart::of(const Document& document,
   }
   toml::table settings = learning_settings(document, config);
   const std::string name = name_of_start(settings, config, *pairs);
-  HIPPOCRYPT_TRY(const std::size_t count, count_pairs(document, config));
+  const std::filesystem::path folder = absolute_text(runs / name);
+  if (has_trained_adapter(folder)) return PublicStart{.folder = folder, .is_trained = true};
+  HIPPOCRYPT_TRY(const std::size_t count, count_pairs(document, config, settings));
   settings["privacy"].as_table()->insert("patients", static_cast<std::int64_t>(count));
-  settings["hospital"][0]["notes"].as_table()->insert(
-      "path", path_from_anywhere(config.adapter.public_pairs));
+  settings["hospital"][0]["notes"].as_table()->insert("path",
+                                                      absolute_text(config.adapter.public_pairs));
   settings.insert("run", toml::table{{"name", name}});
   add_machine_settings(document, config, settings);
-  return PublicStart{std::filesystem::absolute(runs / name).lexically_normal(),
-                     toml_file_text(settings), count};
-}
-
-bool PublicStart::is_trained() const {
-  const auto record = federation::load_run_record(folder);
-  return record && record->status == federation::RunStatus::finished &&
-         is_there(folder / "adapter");
+  return PublicStart{.folder = folder, .settings = toml_file_text(settings), .pairs = count};
 }
 
 Result<federation::FederationConfig> PublicStart::config() const {

@@ -13,7 +13,8 @@ namespace hippocrypt::app {
 
 struct PublicStart {
   std::filesystem::path folder;  ///< of its run, which may not have begun
-  std::string settings;          ///< is the text of its configuration
+  bool is_trained = false;       ///< The members below are then empty.
+  std::string settings = {};     ///< is the text of its configuration
   std::size_t pairs = 0;         ///< counts those that are not held out
 
   /// `config` was read from `document`, and awaits a start. Errors: invalid_config (the task, or
@@ -23,7 +24,6 @@ struct PublicStart {
                                 const std::filesystem::path& runs);
 
   std::filesystem::path settings_file() const { return folder.string() + ".toml"; }
-  bool is_trained() const;
   /// Errors: those of read_config.
   Result<federation::FederationConfig> config() const;
 };

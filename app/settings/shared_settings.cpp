@@ -128,6 +128,10 @@ std::string last_name_of(std::filesystem::path path) {
   return path.filename().string();
 }
 
+std::string absolute_model(const std::string& spec) {
+  return is_there(spec) ? std::filesystem::absolute(spec).lexically_normal().string() : spec;
+}
+
 toml::table shared_settings(toml::table file) {
   for (const auto& [section, key] : own_path_keys) {
     if (toml::table* table = file[section].as_table()) table->erase(key);

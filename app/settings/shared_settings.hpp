@@ -22,6 +22,9 @@ std::vector<std::string> listed_hospitals(const toml::table& file);
 /// Returns the last part of a path; for a run's adapter, that is the run.
 std::string last_name_of(std::filesystem::path path);
 
+/// Returns a model or a path so that it means the same from any folder.
+std::string absolute_model(const std::string& spec);
+
 /// Returns a federation's file without its paths. The model and adapter.start keep a name.
 toml::table shared_settings(toml::table file);
 

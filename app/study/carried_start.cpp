@@ -15,6 +15,27 @@ namespace {
 constexpr std::array carried_start_files{"adapter_model.safetensors", "adapter_record.json",
                                          federation::adapter_statement_file, "adapter_config.json"};
 
+/// Returns a name that differs for any other files.
+std::string folder_name_of(const CarriedStart& start) {
+  Sha256 hash;
+  for (const auto& [name, text] : start) hash.add_field(as_bytes(name)).add_field(as_bytes(text));
+  return fmt::format("{:.16}", to_hex(hash.finish()));
+}
+
+/// Writes only the files that an adapter has.
+Status unpack_start(const CarriedStart& start, const std::filesystem::path& folder) {
+  for (const char* name : carried_start_files) {
+    const auto file = start.find(name);
+    const auto bytes = file == start.end() ? std::nullopt : decode_base64(file->second);
+    if (!bytes) {
+      return Error{Errc::malformed,
+                   "the start in the invitation is damaged; ask the coordinator for a new one"};
+    }
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / name, as_bytes(*bytes)));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<CarriedStart> carry_start(const federation::FederationConfig& config) {
@@ -34,23 +55,20 @@ Result<CarriedStart> carry_start(const federation::FederationConfig& config) {
   return files;
 }
 
-std::string folder_name_of(const CarriedStart& start) {
-  Sha256 hash;
-  for (const auto& [name, text] : start) hash.add_field(as_bytes(name)).add_field(as_bytes(text));
-  return fmt::format("{:.16}", to_hex(hash.finish()));
+Result<ReviewedStart> ReviewedStart::unpack(const CarriedStart& files, const std::string& name) {
+  ReviewedStart start;
+  HIPPOCRYPT_TRY(start.scratch, ScratchFolder::create("start"));
+  start.folder = start.scratch->next() / name;
+  HIPPOCRYPT_TRY_VOID(unpack_start(files, start.folder));
+  return start;
 }
 
-Status unpack_start(const CarriedStart& start, const std::filesystem::path& folder) {
-  for (const char* name : carried_start_files) {
-    const auto file = start.find(name);
-    const auto bytes = file == start.end() ? std::nullopt : decode_base64(file->second);
-    if (!bytes) {
-      return Error{Errc::malformed,
-                   "the start in the invitation is damaged; ask the coordinator for a new one"};
-    }
-    HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / name, as_bytes(*bytes)));
-  }
-  return {};
+Result<std::filesystem::path> ReviewedStart::keep(const CarriedStart& files,
+                                                  const std::filesystem::path& starts) const {
+  const auto kept = std::filesystem::absolute(starts).lexically_normal() / folder_name_of(files) /
+                    folder.filename();
+  HIPPOCRYPT_TRY_VOID(unpack_start(files, kept));
+  return kept;
 }
 
 }  // namespace hippocrypt::app

@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "app/common/scratch_folder.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -18,10 +19,16 @@ inline constexpr std::size_t most_carried_start_bytes = std::size_t{192} << 20;
 /// Returns no files unless the run has a public start. Errors: io, those of read_statement.
 Result<CarriedStart> carry_start(const federation::FederationConfig& config);
 
-/// Returns a name for its folder, which differs for any other files.
-std::string folder_name_of(const CarriedStart& start);
+/// Holds a carried start in a scratch folder, because a review must not change the party's own.
+struct ReviewedStart {
+  std::shared_ptr<ScratchFolder> scratch;
+  std::filesystem::path folder;
 
-/// Writes only the files that an adapter has. Errors: io, malformed.
-Status unpack_start(const CarriedStart& start, const std::filesystem::path& folder);
+  /// `name` must be a plain name. Errors: io, malformed.
+  static Result<ReviewedStart> unpack(const CarriedStart& files, const std::string& name);
+  /// Writes the same files below `starts`, beside any others, and returns their folder. Errors: io.
+  Result<std::filesystem::path> keep(const CarriedStart& files,
+                                     const std::filesystem::path& starts) const;
+};
 
 }  // namespace hippocrypt::app

@@ -38,9 +38,9 @@ Result<std::string> checked_address(const std::string& text) {
   return Error{Errc::invalid_config, "'" + text + "' is not an address; write HOST or HOST:PORT"};
 }
 
-/// Checks the federation's file, and puts its settings and its model into the invitation.
-Result<federation::FederationConfig> fill_invitation(const Document& document,
-                                                     Invitation& invitation) {
+/// Reads the federation's file, and refuses what this study cannot run.
+Result<federation::FederationConfig> read_study_file(const Document& document,
+                                                     const Invitation& invitation) {
   HIPPOCRYPT_TRY(auto config, read_federation(document, federation::PartyRole::hospital));
   HIPPOCRYPT_TRY_VOID(check_model_for_task(config.model.path.string(), config.task));
   if (config.privacy.is_internal || config.privacy.is_public) {
@@ -55,6 +55,14 @@ Result<federation::FederationConfig> fill_invitation(const Document& document,
                  "backend plain-int8"};
   }
   if (config.evaluation.counting.comes_first) HIPPOCRYPT_TRY_VOID(read_planned_count(document));
+  return config;
+}
+
+/// Checks the federation's file, and puts its settings, its model and its start into the
+/// invitation.
+Result<federation::FederationConfig> fill_invitation(const Document& document,
+                                                     Invitation& invitation) {
+  HIPPOCRYPT_TRY(auto config, read_study_file(document, invitation));
   invitation.settings = toml_file_text(shared_settings(document.root()));
   HIPPOCRYPT_TRY_VOID(invited_settings(invitation));
   HIPPOCRYPT_TRY(invitation.model_fingerprint, study_model_fingerprint(config));
@@ -183,9 +191,12 @@ Status announce_start(const StudyStart& start, const std::filesystem::path& sett
   return federation::AgreedStart::announced(settings_file).keep(start.history);
 }
 
-/// Trains the draft's public start, and makes it the start of the study.
-Status train_start_of_study(const CoordinatorFolder& folder, Draft& draft,
-                            ProgressListener& progress) {
+/// Trains the draft's public start, and makes it the start of the study. That takes long, so faulty
+/// settings are refused first.
+Status train_start_of_study(const CoordinatorFolder& folder, const Invitation& invitation,
+                            Draft& draft, ProgressListener& progress) {
+  HIPPOCRYPT_TRY(const auto config, read_study_file(draft.document, invitation));
+  HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config, true));
   HIPPOCRYPT_TRY_VOID(draft.write_invented_pairs());
   HIPPOCRYPT_TRY(const auto start,
                  PublicStart::of(draft.document, draft.config, folder.root / "runs"));
@@ -263,12 +274,10 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   NotesSurvey none;
   HIPPOCRYPT_TRY(Draft draft, draft_config(study, user, none));
   const Document& document = draft.document;
+  if (draft.config.adapter.awaits_start())
+    HIPPOCRYPT_TRY_VOID(train_start_of_study(folder, invitation, draft, *user.progress));
   HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
   HIPPOCRYPT_TRY_VOID(check_run_fits_limits(config, true));
-  if (config.adapter.awaits_start()) {
-    HIPPOCRYPT_TRY_VOID(train_start_of_study(folder, draft, *user.progress));
-    HIPPOCRYPT_TRY(config, fill_invitation(document, invitation));
-  }
   SystemRandom random;
   HIPPOCRYPT_TRY(const auto authority,
                  net::Authority::create(folder.authority(), study.name, study.days, now, random));

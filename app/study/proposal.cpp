@@ -122,36 +122,24 @@ Status check_choices_apply(const StudyOffer& offer, const StudyParty& party,
                "that it continues; leave out --start"};
 }
 
-/// Returns where a hospital keeps the start of the invitation; it is empty without one.
-std::filesystem::path place_of_carried_start(const StudyOffer& offer, const StudyParty& party) {
-  if (party.role != net::Role::hospital || !offer.invitation ||
-      offer.invitation->start_files.empty())
-    return {};
+/// Returns the start of the invitation, unless the party needs none or has named its own copy.
+Result<std::optional<ReviewedStart>> start_of_invitation(const StudyOffer& offer,
+                                                         const StudyParty& party,
+                                                         const PartyChoices& choices) {
   const std::string name = offer.settings["adapter"]["start"].value_or("");
-  if (!is_plain_name(name)) return {};
-  return std::filesystem::absolute(party.folder / "starts").lexically_normal() /
-         folder_name_of(offer.invitation->start_files) / name;
-}
-
-/// Returns the settings with a scratch copy of the invitation's start, if they name that.
-Result<Document> settings_for_review(Proposal& proposal) {
-  Document settings = proposal.settings;
-  const auto place = place_of_carried_start(proposal.offer, proposal.party);
-  const auto start = proposal.settings.root()["adapter"]["start"];
-  const auto& sent = proposal.offer.invitation;
-  if (!sent || place.empty() || start != place.string()) return settings;
-  HIPPOCRYPT_TRY(proposal.unpacked_start, ScratchFolder::create("start"));
-  const auto copy = proposal.unpacked_start->next() / place.filename();
-  HIPPOCRYPT_TRY_VOID(unpack_start(sent->start_files, copy));
-  HIPPOCRYPT_TRY_VOID(settings.apply("adapter.start=" + toml_string(copy.string())));
-  return settings;
+  if (party.role != net::Role::hospital || !choices.start.empty() || !offer.invitation ||
+      offer.invitation->start_files.empty() || !is_plain_name(name))
+    return std::optional<ReviewedStart>{};
+  HIPPOCRYPT_TRY(auto start, ReviewedStart::unpack(offer.invitation->start_files, name));
+  return std::optional{std::move(start)};
 }
 
 /// Returns the party's copy of the adapter that the run starts from.
 Result<std::string> own_start(const std::string& name, const toml::table& own,
-                              const PartyChoices& choices, const std::filesystem::path& carried) {
+                              const PartyChoices& choices,
+                              const std::optional<ReviewedStart>& carried) {
   if (!choices.start.empty()) return std::filesystem::absolute(choices.start).string();
-  if (!carried.empty()) return carried.string();
+  if (carried) return carried->folder.string();
   if (shared_settings(own)["adapter"]["start"] == name)
     return own["adapter"]["start"].value_or(name);
   const auto earlier = find_run(choices.folder / name);
@@ -163,7 +151,8 @@ Result<std::string> own_start(const std::string& name, const toml::table& own,
 
 /// Returns the offered settings with the party's own paths.
 Result<Document> own_settings(const StudyOffer& offer, const StudyParty& party,
-                              const toml::table& own, const PartyChoices& choices) {
+                              const toml::table& own, const PartyChoices& choices,
+                              const std::optional<ReviewedStart>& carried) {
   toml::table file = offer.settings;
   keep_own_paths(own, file);
   if (auto* model = file["model"]["path"].as_string()) {
@@ -172,8 +161,7 @@ Result<Document> own_settings(const StudyOffer& offer, const StudyParty& party,
   }
   auto* start = file["adapter"]["start"].as_string();
   if (start != nullptr && party.role == net::Role::hospital) {
-    HIPPOCRYPT_TRY(*start,
-                   own_start(start->get(), own, choices, place_of_carried_start(offer, party)));
+    HIPPOCRYPT_TRY(*start, own_start(start->get(), own, choices, carried));
   }
   return Document::parse(toml_file_text(file), party.settings, {});
 }
@@ -331,11 +319,11 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
   HIPPOCRYPT_TRY(const Document own, is_there(party.settings)
                                          ? Document::load(party.settings, {})
                                          : Document::parse("", party.settings, {}));
-  HIPPOCRYPT_TRY(Document settings, own_settings(offer, party, own.root(), choices));
+  HIPPOCRYPT_TRY(auto carried, start_of_invitation(offer, party, choices));
+  HIPPOCRYPT_TRY(Document settings, own_settings(offer, party, own.root(), choices, carried));
   const bool is_hospital = party.role == net::Role::hospital;
   Proposal proposal{std::move(offer), std::move(party), std::move(site), std::move(settings)};
-  const Document agreed = proposal.settings;
-  HIPPOCRYPT_TRY(proposal.settings, settings_for_review(proposal));
+  proposal.carried_start = std::move(carried);
   std::vector<federation::Setting> begun;
   if (const auto sections = read_hospital_sections(proposal.site); is_hospital && sections)
     begun = begun_study_settings(proposal.settings, sections->folder);
@@ -359,7 +347,6 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
   HIPPOCRYPT_TRY(proposal.checks.emplace_back(), check_study_model(proposal));
   if (is_hospital) HIPPOCRYPT_TRY_VOID(review_hospital(proposal));
   add_study_terms(proposal);
-  proposal.settings = agreed;
   return proposal;
 }
 
@@ -386,12 +373,16 @@ Status Proposal::accept(std::string_view consent) const {
     HIPPOCRYPT_TRY_VOID(
         write_file_atomically(party.folder / kept_invitation_file, offer.invitation_bytes));
   }
-  if (const auto& sent = offer.invitation; sent && unpacked_start)
-    HIPPOCRYPT_TRY_VOID(unpack_start(sent->start_files, place_of_carried_start(offer, party)));
-  if (spending) HIPPOCRYPT_TRY_VOID(save_consent(settings, *spending));
+  Document agreed = settings;
+  if (carried_start && offer.invitation) {
+    HIPPOCRYPT_TRY(const auto kept,
+                   carried_start->keep(offer.invitation->start_files, party.folder / "starts"));
+    HIPPOCRYPT_TRY_VOID(agreed.apply("adapter.start=" + toml_string(kept.string())));
+  }
+  if (spending) HIPPOCRYPT_TRY_VOID(save_consent(agreed, *spending));
   if (party.role == net::Role::hospital)
     HIPPOCRYPT_TRY_VOID(federation::AgreedStart::accepted(settings.path()).keep(offer.start));
-  HIPPOCRYPT_TRY_VOID(save_toml(settings.path(), settings.root()));
+  HIPPOCRYPT_TRY_VOID(save_toml(agreed.path(), agreed.root()));
   HIPPOCRYPT_TRY_VOID(save_toml(site.path(), own));
   return write_file_atomically(party.folder / accepted_terms_file,
                                as_bytes(stored_terms_text(*this)));

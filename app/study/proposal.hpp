@@ -3,7 +3,6 @@
 // was reviewed.
 
 #include "actors/processes/study_status.hpp"
-#include "app/common/scratch_folder.hpp"
 #include "app/planning/notes_source.hpp"
 #include "app/preflight/check.hpp"
 #include "app/settings/shared_settings.hpp"
@@ -78,8 +77,7 @@ struct Proposal {
   /// Is a paragraph like a term's, which is not stored because it differs between readings. It is
   /// empty once the party has accepted this kind of adapter.
   std::string time_forecast = {};
-  /// Holds the invitation's start during the review, since the party's folder must not change.
-  std::shared_ptr<ScratchFolder> unpacked_start = {};
+  std::optional<ReviewedStart> carried_start = {};  ///< `settings` name it.
 
   /// Errors: invalid_config, mismatch (another model).
   static Result<Proposal> review(StudyOffer offer, const PartyChoices& choices);

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "app/records/runs/verdict.hpp"
 #include "app/training/start_run.hpp"
 #include "base/file.hpp"
 #include "federation/adapter/adapter_statement.hpp"
@@ -23,6 +24,10 @@ class StartProgress {
                        std::uint64_t{begun->rounds_planned} * begun->steps_per_round);
     } else if (const auto* interval = std::get_if<events::LogInterval>(&event)) {
       progress_->advance(interval->step - std::exchange(steps_, interval->step));
+    } else if (const auto* warning = std::get_if<events::Warning>(&event)) {
+      // Every start has this one, and its own notice says the same.
+      if (warning->code == "public_notes") return;
+      progress_->note(Notice::warning("public_start", "the public start: " + warning->text));
     }
   }
 
@@ -60,7 +65,7 @@ Result<RunRequest> request_for_start(const PublicStart& start) {
 Result<std::filesystem::path> train_start(const PublicStart& start, ProgressListener& progress,
                                           const std::stop_token& stop) {
   const std::string name = start.folder.filename().string();
-  if (start.is_trained()) {
+  if (start.is_trained) {
     progress.note(Notice::info("public_start", "the public start is already trained: " + name));
     return start.folder;
   }
@@ -71,10 +76,10 @@ Result<std::filesystem::path> train_start(const PublicStart& start, ProgressList
   HIPPOCRYPT_TRY(const bool resumes, resumes_start(start.folder));
   if (resumes) options.resume = start.folder.string();
   HIPPOCRYPT_TRY(RunRequest request, request_for_start(start));
-  progress.note(
-      Notice::info("public_start",
-                   fmt::format("{} the public start {} on {} pairs, which costs no privacy budget",
-                               resumes ? "resuming" : "training", name, start.pairs)));
+  progress.note(Notice::info(
+      "public_start",
+      fmt::format("{} the public start {} on {} pairs, without noise and at no cost in privacy",
+                  resumes ? "resuming" : "training", name, start.pairs)));
   const auto result = start_run(std::move(request), options);
   if (!result && result.error().code == Errc::cancelled) {
     return Error{Errc::cancelled,
@@ -83,6 +88,9 @@ Result<std::filesystem::path> train_start(const PublicStart& start, ProgressList
   }
   if (!result) return result.error().with_detail("the public start: " + result.error().detail);
   progress.end(name);
+  if (const std::string verdict = verdict_sentence(result->run_folder); !verdict.empty())
+    progress.note(
+        Notice::info("public_start", "the public start, on pairs of its table: " + verdict));
   return result->run_folder;
 }
 
