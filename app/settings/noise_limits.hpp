@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "app/settings/factor_setting.hpp"
+#include "app/settings/output_recipe.hpp"
 #include "federation/common/federation_config.hpp"
 #include "task/config/name_layout.hpp"
 
@@ -47,6 +48,8 @@ inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
   if (config.has_head())
     return {1, 6.5, "four English corpora",
             config.task.labels.empty() ? MeasuredTask{} : measured_labels};
+  if (config.trains_output() && builds_on_lists(config))
+    return {1, 4.5, "emergency visits with 888 codes, after a public start"};
   if (config.trains_output()) return {1, 3, "three corpora with short answers"};
   if (config.task.writes_answers() && config.task.has_examples() && trains_on_kept_states(config))
     return {2, 20, "one corpus with answers of one sentence"};

@@ -60,7 +60,7 @@ class OutputRecipe : OpenSettings {
   void apply() {
     if (!is_derived("head.output_tokens") && is_default()) {
       set("head.output_tokens", config_.head.output_tokens, usual_output_tokens,
-          builds_on_lists()
+          builds_on_lists(config_)
               ? "it leaves the start's LoRA free of noise"
               : "with so many patients, an output adapter learns more than private LoRA");
     }
@@ -70,7 +70,7 @@ class OutputRecipe : OpenSettings {
     if (config_.training.recipe == 0 || config_.trains_lora()) return;
     sample(output_sampling_rate * static_cast<double>(config_.sampled_units()),
            "steps on stored hidden states are cheap, and large batches need the least noise");
-    if (config_.task.writes_answers()) {
+    if (config_.task.writes_answers() && config_.task.answer_values->empty()) {
       set("adapter.sentence_selector", config_.adapter.sentence_selector, true,
           "it finds the sentences that a stock answer leaves out");
     }
@@ -85,15 +85,7 @@ class OutputRecipe : OpenSettings {
     if (has_lora_settings(document_) ||
         (!is_open("run.rounds") && config_.run.rounds < OutputRounds::fewest))
       return false;
-    return builds_on_lists() || signal() >= least_patients_times_epsilon;
-  }
-
-  /// With listed values, the start writes the answers already, and noise on its LoRA could undo
-  /// that.
-  bool builds_on_lists() const {
-    const federation::AdapterConfig& adapter = config_.adapter;
-    return !config_.task.answer_values->empty() &&
-           (!adapter.start.empty() || adapter.awaits_start());
+    return builds_on_lists(config_) || signal() >= least_patients_times_epsilon;
   }
 
   void take_rounds() {
@@ -115,6 +107,11 @@ class OutputRecipe : OpenSettings {
 };
 
 }  // namespace
+
+bool builds_on_lists(const FederationConfig& config) {
+  return !config.task.answer_values->empty() &&
+         !(config.adapter.start.empty() && config.adapter.public_pairs.empty());
+}
 
 void apply_output_recipe(const Document& document, FederationConfig& config) {
   OutputRecipe{document, config}.apply();

@@ -15,4 +15,8 @@ double output_step_size(const federation::FederationConfig& config, std::size_t 
 /// Errors: invalid_config (a setting that an output adapter cannot be trained with).
 Status check_output_adapter(const Document& document, const federation::FederationConfig& config);
 
+/// Returns whether a run with listed values has a start. That writes the answers already, and noise
+/// on its LoRA could undo it.
+bool builds_on_lists(const federation::FederationConfig& config);
+
 }  // namespace hippocrypt::app
