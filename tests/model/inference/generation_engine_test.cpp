@@ -169,7 +169,9 @@ TEST_F(GenerationEngineTest, ASharedPrefixChangesNoBitOfAnyBeam) {
     const auto expected = generate_alone(decoder_, {prompt, options})->sequences[0];
     history.truncate(std::min(history.tokens(), agreeing));
     for (KvCache* cache : {&history, static_cast<KvCache*>(nullptr)}) {
-      const auto found = generate_alone(sharing, {prompt, options, {}, {}, cache})->sequences[0];
+      const auto found =
+          generate_alone(sharing, {.prompt = prompt, .options = options, .history = cache})
+              ->sequences[0];
       EXPECT_EQ(found.tokens, expected.tokens);
       EXPECT_EQ(found.scores.back().chosen.logprob, expected.scores.back().chosen.logprob);
     }

@@ -21,7 +21,7 @@ class GenerationTest : public testing::Test {
   Result<GenerationReport> run(const GenerationOptions& options, const TokenSink& sink = no_sink,
                                std::size_t capacity = 32, std::uint64_t limit = plenty) const {
     KvCache cache = KvCache::create(model_.config, capacity, plenty).value();
-    return generate_alone(decoder_, {prompt_, options, sink, {}, &cache}, limit);
+    return generate_alone(decoder_, {prompt_, options, sink, {}, {}, &cache}, limit);
   }
 
   Model model_ = tiny_model(config_of(tiny_literal()));
