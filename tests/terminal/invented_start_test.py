@@ -127,7 +127,8 @@ class InventedStart(ProgramTest):
     def test_a_budget_that_would_add_nothing_to_the_start_is_foreseen(self) -> None:
         self.succeed(*(flag for flag in self.init() if not flag.startswith(("--rounds", "--set=adapter"))))
         for patients, is_in_vain in ((40, True), (1000, False)):
-            plan = self.succeed("plan", "study.toml", "--no-calibration", "--json", f"--set=privacy.patients={patients}")
+            plan = self.succeed("plan", "study.toml", "--no-calibration", "--json",
+                                f"--set=privacy.patients={patients}")
             self.assertEqual("would buy nothing" in json.loads(plan)["advice"]["text"], is_in_vain)
 
     def test_a_table_of_the_user_is_a_start_unless_it_has_the_notes(self) -> None:
