@@ -6,6 +6,7 @@
 
 #include "app/settings/load_config.hpp"
 #include "app/settings/shared_settings.hpp"
+#include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/placeholders.hpp"
 #include "base/sha256.hpp"
