@@ -5,6 +5,7 @@ Prints "path:line: sentence" for every violation and exits 1 if there is one.
 """
 
 import argparse
+import functools
 import pathlib
 import re
 import sys
@@ -91,6 +92,7 @@ FORBIDDEN_FLAGS = re.compile(
     r"-?ffast-math|-Ofast|-fassociative-math|-ffinite-math-only|\"fast-math")
 
 
+@functools.cache
 def layer_of(path: PurePath) -> str | None:
     """The longest folder of LAYERS that holds the file, or None."""
     for folder in path.parents:
@@ -100,9 +102,10 @@ def layer_of(path: PurePath) -> str | None:
 
 
 def is_under(path: PurePath, folders: Iterable[str]) -> bool:
-    return any(path.is_relative_to(folder) for folder in folders)
+    return f"{path.as_posix()}/".startswith(tuple(f"{folder}/" for folder in folders))
 
 
+@functools.cache
 def allows(rule: str, target: PurePath) -> bool:
     if rule.endswith("/*"):
         return target.parent.as_posix() == rule[:-2]
@@ -128,10 +131,11 @@ class Checker:
         self.violations.append(f"{path}:{line}: {sentence}")
 
     def files(self) -> Iterator[PurePath]:
-        for path in sorted(self.root.rglob("*")):
-            relative = path.relative_to(self.root)
-            if relative.parts[0] not in SKIPPED and path.is_file():
-                yield relative
+        for top in sorted(self.root.iterdir()):
+            if top.name in SKIPPED:
+                continue  # A build folder can have a hundred thousand files.
+            paths = [top, *sorted(top.rglob("*"))]
+            yield from (path.relative_to(self.root) for path in paths if path.is_file())
 
     def run(self) -> list[str]:
         folders = set()
