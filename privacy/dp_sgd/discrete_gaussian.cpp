@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <optional>
 
 #include <boost/multiprecision/cpp_bin_float.hpp>
 
+#include "base/keyed_stream.hpp"
 #include "base/parallel.hpp"
 #include "base/secret.hpp"
 #include "hippocrypt/check.hpp"
@@ -149,6 +151,12 @@ class Sampler {
   double coin_unit_, exponent_unit_;
 };
 
+SecretBytes new_stream_key(RandomSource& random) {
+  SecretBytes key(CipherStream::key_bytes);
+  random.fill(key.reveal());
+  return key;
+}
+
 }  // namespace
 
 DiscreteGaussian::DiscreteGaussian(RandomSource& random, int log2_sigma)
@@ -161,7 +169,9 @@ void DiscreteGaussian::add_to(std::span<std::int64_t> values, std::size_t thread
   const bool is_system = dynamic_cast<const SystemRandom*>(random_) != nullptr;
   run_ranges(values.size(), samples_a_piece, is_system ? threads : 1,
              [&](std::size_t begin, std::size_t count) {
-               Sampler sampler{*random_, log2_sigma_, count};
+               std::optional<KeyedStream> stream;
+               if (is_system) stream.emplace(new_stream_key(*random_));
+               Sampler sampler{stream ? *stream : *random_, log2_sigma_, count};
                for (std::int64_t& value : values.subspan(begin, count)) value += sampler.next();
              });
 }

@@ -33,8 +33,8 @@ class DiscreteGaussian {
 
   /// values[i] += an independent sample, below 13 * 2^k in size. Random words are fetched in blocks
   /// inside the call and wiped before it returns, so that a fork between two calls cannot repeat
-  /// noise. Threads are used where the source is the operating system; any other is asked in
-  /// one order.
+  /// noise. The operating system gives a key for every 32,768 samples, which ChaCha20 expands, and
+  /// these pieces are drawn in threads. Any other source is asked for all words, in one order.
   void add_to(std::span<std::int64_t> values, std::size_t threads = 1) const;
 
  private:
