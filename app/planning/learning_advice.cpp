@@ -24,10 +24,6 @@ std::string expectation(LearningOutlook outlook) {
       .at(static_cast<std::size_t>(outlook));
 }
 
-bool builds_on_start(const FederationConfig& config) {
-  return !config.adapter.start.empty() || config.adapter.awaits_start();
-}
-
 constexpr const char* nothing_after_start =
     "This run is unlikely to learn more than its start already knows, so its privacy budget would "
     "buy nothing. The noise that hides each patient also hides most of what they have in common.";
@@ -57,7 +53,7 @@ std::string remedies(const FederationConfig& config) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
   }
   text += noise_limits(config).remedy;
-  if (!builds_on_start(config)) {
+  if (!config.adapter.builds_on_start()) {
     text += "\n- A start from public notes (`train --public`, adapter.start) costs no epsilon.";
   }
   return text;
@@ -104,7 +100,8 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
   }
   const bool is_of_form = type_of(config.task).has_free_answers && outlook != LearningOutlook::poor;
   std::string text = is_of_form ? expectation_of_answers(outlook) : expectation(outlook);
-  if (outlook == LearningOutlook::poor && builds_on_start(config)) text = nothing_after_start;
+  if (outlook == LearningOutlook::poor && config.adapter.builds_on_start())
+    text = nothing_after_start;
   if (counts_notes) {
     text += fmt::format(
         " This forecast counts the {} patients that a hospital's notes give to training, who are "

@@ -109,8 +109,7 @@ class OutputRecipe : OpenSettings {
 }  // namespace
 
 bool builds_on_lists(const FederationConfig& config) {
-  return !config.task.answer_values->empty() &&
-         !(config.adapter.start.empty() && config.adapter.public_pairs.empty());
+  return !config.task.answer_values->empty() && config.adapter.builds_on_start();
 }
 
 void apply_output_recipe(const Document& document, FederationConfig& config) {

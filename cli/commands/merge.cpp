@@ -45,7 +45,7 @@ Status merge(const MergeFlags& flags) {
   std::string dtype = flags.dtype;
   if (dtype.empty()) dtype = to.is_gguf_file() ? "f16" : "f32";
   const std::string copy =
-      gguf.empty() || to.is_gguf_file() ? "" : gguf + ": the same model for llama.cpp and Ollama\n";
+      gguf.empty() || to.is_gguf_file() ? "" : gguf + ": the same model as GGUF\n";
   std::vector<std::string> changes;
   if (head_layer > 0) changes.push_back(fmt::format("head on layer {}", head_layer));
   if (output_tokens > 0)

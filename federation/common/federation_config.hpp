@@ -115,6 +115,7 @@ struct AdapterConfig {
   bool sentence_selector = false;  ///< See model/lora/sentence_selector.hpp.
   std::filesystem::path public_pairs = {};  ///< See app/planning/public_start.hpp.
 
+  bool builds_on_start() const { return !start.empty() || !public_pairs.empty(); }
   bool awaits_start() const { return start.empty() && !public_pairs.empty(); }
   bool is_activated() const { return !invocation_tokens.empty(); }
   /// Returns invocation_tokens as numbers, without those that are none.

@@ -213,7 +213,6 @@ std::string AnswerForm::respelled(std::string_view answer, bool keeps_unlisted) 
 
 std::vector<UnlistedAnswers> unlisted_answers(
     const AnswerForm& form, const std::map<std::string, std::size_t>& notes_of_answer) {
-  constexpr std::size_t least_telling_notes = 10;
   std::size_t all = 0;
   std::vector<std::size_t> counts(form.fields().size());
   for (const auto& [answer, notes] : notes_of_answer) {
@@ -222,8 +221,7 @@ std::vector<UnlistedAnswers> unlisted_answers(
   }
   std::vector<UnlistedAnswers> unlisted;
   for (const auto& [field, count] : std::views::zip(form.fields(), counts)) {
-    if (count > 0)
-      unlisted.push_back({field.name, count, 2 * count > all && count >= least_telling_notes});
+    if (count > 0) unlisted.push_back({field.name, count, 2 * count > all});
   }
   return unlisted;
 }

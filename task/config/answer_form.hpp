@@ -73,7 +73,7 @@ class AnswerForm {
 struct UnlistedAnswers {
   std::string field;
   std::size_t notes = 0;
-  bool are_most = false;  ///< They are also too many to be chance.
+  bool are_most = false;
 };
 
 /// Takes the number of notes with each answer. Returns an entry for each field that has such

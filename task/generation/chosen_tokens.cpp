@@ -16,10 +16,10 @@ constexpr unsigned forced_tokens_per_learned = 8;
 
 /// Returns, for each byte of an answer and for its end, whether the lists allow another in its
 /// place.
-std::vector<bool> open_places(const AnswerForm& form, std::string_view answer) {
+std::vector<bool> open_places(const AnswerForm& form, std::string_view answer,
+                              std::span<const AnswerPart> parts) {
   std::vector<bool> is_open(answer.size() + 1);
   is_open.front() = true;  // An answer may be empty.
-  const std::vector<AnswerPart> parts = form.split(answer);
   for (const auto& [field, part] : std::views::zip(form.fields(), parts)) {
     if (part.begin == std::string_view::npos) break;
     const std::size_t begin = answer.size() - after_spaces(answer.substr(part.begin)).size();
@@ -42,10 +42,14 @@ class SpelledAnswer {
       text_ += tokenizer.parts().tokens.at(token);
       bounds_.push_back(text_.size());
     }
-    is_open_ = open_places(form, text_);
+    parts_ = form.split(text_);
+    is_open_ = open_places(form, text_, parts_);
   }
+  SpelledAnswer(const SpelledAnswer&) = delete;
+  SpelledAnswer& operator=(const SpelledAnswer&) = delete;
 
   const std::string& text() const { return text_; }
+  const std::vector<AnswerPart>& parts() const { return parts_; }
   std::size_t end_of(std::size_t token) const { return bounds_[token + 1]; }
   bool is_choice(std::size_t token) const {
     const std::size_t begin = bounds_[token], end = std::max(end_of(token), begin + 1);
@@ -55,6 +59,7 @@ class SpelledAnswer {
  private:
   std::string text_;
   std::vector<std::size_t> bounds_{0};
+  std::vector<AnswerPart> parts_;  ///< They point into the text.
   std::vector<bool> is_open_;
 };
 
@@ -78,7 +83,7 @@ std::vector<double> field_confidences(const AnswerForm& form, const model::Token
   TokenIds tokens;
   for (const model::TokenScore& score : scores) tokens.push_back(score.chosen.token);
   const SpelledAnswer spelled{form, tokenizer, tokens};
-  const std::vector<AnswerPart> parts = form.split(spelled.text());
+  const std::vector<AnswerPart>& parts = spelled.parts();
   std::vector<double> confidences(parts.size(), 1);
   for (std::size_t i = 0, field = 0; i < scores.size(); ++i) {
     while (field + 1 < parts.size() && parts[field + 1].begin < spelled.end_of(i)) ++field;

@@ -14,12 +14,12 @@ class MentionedValues {
   explicit MentionedValues(const TaskConfig& task);
 
   /// Returns a bias under which each token gains as much as the best value that it may lead to. A
-  /// value gains about `bonus` for each rare piece of four letters that the input has of its name.
-  /// This object must outlive the result.
+  /// value gains about `bonus` for each rare piece of four letters that the input has of its name,
+  /// unless that mention is negated. This object must outlive the result.
   model::ChoiceBias bias_for(std::string_view input, double bonus) const;
 
  private:
-  AnswerForm form_;
+  std::shared_ptr<const AnswerForm> form_;
   std::vector<PhraseMatcher> matchers_;  ///< of each field
 };
 

@@ -84,6 +84,16 @@ TEST(ListedValuesTest, TokensThatLeaveAMentionedValueLose) {
   EXPECT_THAT(biases("fell at home", "burn;", {" tramp", " ball"}), ElementsAre(kept, kept));
 }
 
+TEST(ListedValuesTest, ANegatedMentionGainsNothing) {
+  const auto favours_bruise = [](std::string_view input) {
+    return biases(input, "", {"bu"}).front() < 0;
+  };
+  for (const char* input : {"no bruise", "Without sign of a bruise", "fell; denies bruises"})
+    EXPECT_FALSE(favours_bruise(input)) << input;
+  for (const char* input : {"no LOC, dx: bruise", "No pain. A bruise", "No bruise. Now a bruise"})
+    EXPECT_TRUE(favours_bruise(input)) << input;
+}
+
 TEST(ListedValuesTest, AValueLosesTheSameInOneTokenOrInSeveral) {
   const std::string_view input = "a balloon on the trampoline";
   EXPECT_FLOAT_EQ(

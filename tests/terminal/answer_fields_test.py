@@ -70,6 +70,10 @@ class AnswerFields(ProgramTest):
             self.assertIn(self.succeed("generate", "--run=study", "--prompt=knife", *flags).strip(), valid)
         self.assertIn(self.chat_answer("knife"), valid)
         self.assertIn('("eye" | "knee")?', (self.folder / "runs/study/adapter/answer.gbnf").read_text())
+        self.succeed("merge", "--run=study", "-o", "merged.gguf")
+        self.assertEqual((self.folder / "merged.gguf.answer.gbnf").read_text(),
+                         (self.folder / "runs/study/adapter/answer.gbnf").read_text())
+        self.assertFalse((self.folder / "merged.gguf.Modelfile").exists())
         # A later run keeps the lists, and so does an adapter that was stored with this version of the record.
         self.succeed(*self.init(ANSWER, "--start=runs/study", "-o", "next.toml"))
         self.succeed("train", "next.toml")
@@ -95,7 +99,6 @@ class AnswerFields(ProgramTest):
         self.assertRegex(self.succeed("eval", "generation", "--run=study"), r"\n *part +the commonest answer +accuracy")
 
     def test_a_list_that_does_not_fit_is_refused(self) -> None:
-        self.write_visits(VISITS * 2)
         for table, cause in (("field,name\nward,north\n", "lists no field"), ("name\ncut\n", "a column 'field'"),
                              ("field,name\nharm,bite\n", "most answers have a value of 'harm'")):
             (self.folder / "list.csv").write_text(table)

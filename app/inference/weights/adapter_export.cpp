@@ -19,6 +19,7 @@
 #include "model/files/selector_file.hpp"
 #include "model/source/write_model.hpp"
 #include "model/tokenizer/folder_tokenizer.hpp"
+#include "task/config/answer_grammar.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -94,13 +95,20 @@ Status write_folder_prompt(const DecoderMerge& merge, const task::ExportedPrompt
   return check_written_prompt(merge.codec(), prompt.chat_template, written);
 }
 
-/// Writes the Modelfile for `merged`, which lies beside it.
-Status write_modelfile(const DecoderMerge& merge, const std::filesystem::path& path,
-                       MergedModel& merged) {
+/// Writes Ollama's Modelfile for `merged`. An adapter with lists gets its grammar instead, which
+/// Ollama does not take. `beginning` is the path that the file's name is appended to.
+Status write_asking_file(const DecoderMerge& merge, const std::string& beginning,
+                         MergedModel& merged) {
+  const auto write = [&](const char* name, const std::string& text) {
+    const std::filesystem::path path = beginning + name;
+    merged.text_files.push_back(path.filename().string());
+    return write_file_atomically(path, as_bytes(text));
+  };
+  if (!merge.task.answer_values->empty())
+    return write(task::answer_grammar_file, answer_grammar(task::AnswerForm{merge.task}));
   const std::string name = std::filesystem::path{merged.gguf}.filename().string();
   HIPPOCRYPT_TRY(const std::string text, ollama_modelfile(merge, name.empty() ? "." : "./" + name));
-  merged.text_files.push_back(path.filename().string());
-  return write_file_atomically(path, as_bytes(text));
+  return write("Modelfile", text);
 }
 
 /// Returns the merged weights.
@@ -133,7 +141,7 @@ Status add_ollama_files(const DecoderMerge& merge, const MergeTarget& to, model:
     merge.observer.tell(Notice::warning(
         "not_saved", path.string() + " was not written for Ollama: " + written.error().detail));
   }
-  return write_modelfile(merge, to.path / "Modelfile", merged);
+  return write_asking_file(merge, (to.path / "").string(), merged);
 }
 
 void warn_of_lost_quotes(const ModelOptions& found, const model::AdapterFolder& adapter) {
@@ -175,8 +183,7 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found,
   if (to.is_gguf_file()) {
     HIPPOCRYPT_TRY_VOID(write_merged_gguf(merge, to.gguf_type, to.path));
     merged.gguf = to.path.string();
-    if (merge.prompt)
-      HIPPOCRYPT_TRY_VOID(write_modelfile(merge, merged.gguf + ".Modelfile", merged));
+    if (merge.prompt) HIPPOCRYPT_TRY_VOID(write_asking_file(merge, merged.gguf + ".", merged));
   } else {
     HIPPOCRYPT_TRY(model::Model whole, write_merged_folder(merge, to, merged));
     HIPPOCRYPT_TRY_VOID(write_folder_records(found, history, to.path));

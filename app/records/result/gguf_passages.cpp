@@ -81,8 +81,9 @@ Passage llama_server_lines(const task::TaskConfig& task, const task::ExportedPro
               "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
               "llama-server -m {} --lora adapter.gguf {}-n {} \\\n"
               "    --jinja --chat-template-file ADAPTER/chat_template.jinja --reasoning off \\\n"
-              "    --override-kv {}",
+              "    {}--override-kv {}",
               served, llama_decoding_flags(task.decoding), task.max_answer_tokens,
+              task.answer_values->empty() ? "" : "--grammar-file ADAPTER/answer.gbnf ",
               fmt::join(prompt.gguf_overrides, ","))};
 }
 

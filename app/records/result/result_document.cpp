@@ -189,6 +189,8 @@ std::vector<Passage> usage_sections(const SharedResult& result) {
       result.is_activated ? activated_adapter_remark
                           : "A merged model's chat template and its Modelfile add this prompt "
                             "themselves, so their chats need only the input.");
+  if (!task.answer_values->empty())
+    prompt.paragraphs.emplace_back("Other software also needs the grammar in answer.gbnf.");
   return {std::move(prompt)};
 }
 

@@ -128,6 +128,12 @@ std::vector<Passage> name_head_passages() {
                    "answer = Classifier(ADAPTER).classify(NOTE)"}};
 }
 
+constexpr const char* card_grammar_imports = R"(from pathlib import Path
+
+import xgrammar
+from xgrammar.contrib.hf import LogitsProcessor
+)";
+
 constexpr const char* card_decoder_lines = R"(import torch
 from peft import PeftModel
 from transformers import {0}, AutoTokenizer
@@ -194,11 +200,17 @@ constexpr const char* card_writing_lines = R"(opening = {}
 closing = {}
 ids = tokenizer.encode(opening + text + closing, add_special_tokens=False)
 ends = [{}]
-output = model.generate(
+{}output = model.generate(
     torch.tensor([ids]), attention_mask=torch.ones(1, len(ids), dtype=torch.long),
     {}max_new_tokens={}, eos_token_id=ends)
 written = [token for token in output[0, len(ids):].tolist() if token not in ends]
 answer = tokenizer.decode(written, skip_special_tokens=True).strip())";
+
+constexpr const char* card_grammar_lines = R"(vocabulary = xgrammar.TokenizerInfo.from_huggingface(
+    tokenizer, vocab_size=base.config.get_text_config().vocab_size, stop_token_ids=ends)
+grammar = xgrammar.GrammarCompiler(vocabulary).compile_grammar(
+    Path(ADAPTER, "answer.gbnf").read_text(encoding="utf-8"))
+)";
 
 std::string generate_keywords(const Decoding& decoding, task::OtherSoftware software) {
   std::string words;
@@ -213,11 +225,17 @@ std::string generate_keywords(const Decoding& decoding, task::OtherSoftware soft
 std::string card_written_answer_lines(const task::TaskConfig& task,
                                       const task::ExportedPrompt& prompt,
                                       task::OtherSoftware software) {
+  const bool has_lists = !task.answer_values->empty();
+  Decoding decoding = task.decoding;
+  if (has_lists) decoding.num_beams = 1;  // XGrammar follows one sequence.
   return fmt::format(card_input_lines, task.window, task.window / 2,
                      string_literal(task::omission_mark)) +
          fmt::format(card_writing_lines, string_literal(prompt.opening),
                      string_literal(prompt.closing), fmt::join(prompt.end_tokens, ", "),
-                     generate_keywords(task.decoding, software), task.max_answer_tokens);
+                     has_lists ? card_grammar_lines : "",
+                     (has_lists ? "logits_processor=[LogitsProcessor(grammar)],\n    " : "") +
+                         generate_keywords(decoding, software),
+                     task.max_answer_tokens);
 }
 
 std::string card_plain_lines(const task::TaskConfig& task) {
@@ -248,7 +266,8 @@ Passage transformers_lines(const task::TaskConfig& config, const std::string& ba
                "used a GGUF file or a hospital's part of Gemma 3 or Ministral 3, first export the "
                "adapter for BASE with hippocrypt adapter export." +
                composed_input_remark(config) + missing_decoding_remark(config.decoding, software)},
-          .code = fmt::format(card_decoder_lines, loader) + asking};
+          .code = (config.answer_values->empty() ? "" : card_grammar_imports) +
+                  fmt::format(card_decoder_lines, loader) + asking};
 }
 
 Passage export_lines() {
@@ -259,16 +278,16 @@ Passage export_lines() {
 }
 
 Passage grammar_passage() {
-  return {.heading = "Valid values",
-          .paragraphs = {"Hippocrypt writes only the listed values. Other software needs their "
-                         "grammar for that, which is answer.gbnf in this folder. Add its text to "
-                         "each request, in the first way for llama.cpp and the second for vLLM. "
-                         "The lines for transformers and Ollama can write other values.",
-                         "Hippocrypt also favours the values whose names the input mentions, which "
-                         "other software does not. To measure the adapter as that software runs "
-                         "it, give --mention-bonus 0 to hippocrypt eval generation."},
-          .code = R"({"grammar": TEXT}
-{"structured_outputs": {"grammar": TEXT}})"};
+  return {
+      .heading = "Valid values",
+      .paragraphs = {"This adapter writes valid values only with their grammar, which is "
+                     "answer.gbnf in this folder. The lines for transformers and llama.cpp load "
+                     "it, the former with the package xgrammar. For vLLM, add its text to each "
+                     "request, as below. Ollama takes no grammar, so it cannot run the adapter.",
+                     "Hippocrypt also favours the values whose names the input mentions, which "
+                     "other software does not. To measure the adapter as that software runs "
+                     "it, give --mention-bonus 0 to hippocrypt eval generation."},
+      .code = R"({"structured_outputs": {"grammar": TEXT}})"};
 }
 
 constexpr const char* tied_output_remark =
@@ -330,7 +349,7 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                                 card_written_answer_lines(task, *prompt, in_peft))
                            : export_lines());
     if (prompt) passages.push_back(llama_server_lines(task, *prompt, served, is_activated));
-    if (!is_activated) passages.push_back(ollama_answer_lines(task));
+    if (!is_activated && task.answer_values->empty()) passages.push_back(ollama_answer_lines(task));
     return passages;
   }
   if (!type.has_answers) {

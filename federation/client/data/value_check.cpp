@@ -29,7 +29,7 @@ Status check_answers_fit(const task::TaskConfig& task, const HospitalConfig& hos
   for (const notes::Note& note : notes)
     ++notes_of_answer[task::last_exchange(note, task).reference];
   for (const auto& unlisted : unlisted_answers(task::AnswerForm{task}, notes_of_answer)) {
-    if (!unlisted.are_most) continue;
+    if (!unlisted.are_most || unlisted.notes < least_unfit_cases) continue;
     return Error{
         Errc::invalid_config,
         fmt::format(
