@@ -35,11 +35,12 @@ federation::CoordinatorConfig coordinator_config(const FederationConfig& config,
   return coordinator;
 }
 
-federation::CollectorFactory plain_collectors(const FederationConfig& config, std::size_t size) {
+federation::CollectorFactory plain_collectors(const FederationConfig& config, std::size_t size,
+                                              const federation::RoundValues& sent) {
   std::map<std::string, std::uint32_t> weights;
   for (const auto& hospital : config.hospitals) weights[hospital.name] = hospital.weight;
-  return [weights = std::move(weights), size] {
-    return std::make_unique<federation::PlainCollector>(weights, size);
+  return [weights = std::move(weights), size, sent] {
+    return std::make_unique<federation::PlainCollector>(weights, size, sent);
   };
 }
 
@@ -68,17 +69,18 @@ bool fills_tables(const FederationConfig& config) {
 }
 
 Result<federation::CollectorFactory> collectors_of(const AggregatorParts& parts,
-                                                   std::size_t value_count) {
-  if (parts.secure == nullptr) return plain_collectors(parts.config, value_count);
+                                                   const federation::RoundValues& sent) {
+  const std::size_t value_count = sent.all() + parts.config.evaluation_values();
+  if (parts.secure == nullptr) return plain_collectors(parts.config, value_count, sent);
   const auto further = [config = parts.config,
                         width = parts.adapter.head().cols()](std::uint32_t round) {
     return federation::values_after_share(config, round, width);
   };
   std::vector<federation::CollectorGroup> groups;
   for (const SecureGroup& group : parts.secure->groups) {
-    HIPPOCRYPT_TRY(auto collectors,
-                   federation::secagg::secagg_collectors(
-                       {group.params, group.roster, parts.secure->run, value_count, 1, further}));
+    HIPPOCRYPT_TRY(auto collectors, federation::secagg::secagg_collectors(
+                                        {group.params, group.roster, parts.secure->run, value_count,
+                                         1, further, sent}));
     auto& each = groups.emplace_back(federation::CollectorGroup{std::move(collectors), {}});
     for (std::size_t i = 0; i < group.roster->size(); ++i) {
       each.hospitals.push_back((*group.roster)[static_cast<std::uint16_t>(i)].name);
@@ -114,8 +116,8 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
         std::move(spec->strategy), config, parts.adapter.config());
   }
   HIPPOCRYPT_TRY(spec->initial, start_values(parts));
-  HIPPOCRYPT_TRY(spec->collectors,
-                 collectors_of(parts, spec->initial.size() + config.evaluation_values()));
+  spec->round_values = federation::round_values_of(config, parts.adapter);
+  HIPPOCRYPT_TRY(spec->collectors, collectors_of(parts, spec->round_values));
   spec->adapter_fingerprint =
       federation::adapter_fingerprint(config.adapter.mode, parts.adapter, parts.model_config);
   spec->chunk_bytes = std::size_t{config.rounds.chunk_kib} * 1024;

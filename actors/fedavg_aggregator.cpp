@@ -84,8 +84,8 @@ class EffectVisitor {
     return keep(effect, "entry " + std::to_string(effect.entry.kind), effect.entry.round);
   }
   bool operator()(const federation::StartRound& effect) const {
-    send_all(effect.to,
-             frame_of(federation::RoundStart{effect.round, effect.attempt, effect.values}));
+    for (auto& [to, frame] : self_->state.starts.frames_for(effect))
+      send_all(to, Frame{SharedBytes{std::move(frame)}});
     reach("round announced", effect.round);
     return true;
   }
@@ -203,6 +203,7 @@ void on_join(Self self, const HospitalActor& hospital, const Frame& frame) {
   }
   state.hospitals[join->hospital] = hospital;
   state.gone.erase(join->hospital);
+  state.starts.forget(join->hospital);
   self->monitor(hospital);
   run_effects(self, state.coordinator->on_join(join->hospital, now_of(self)));
 }
@@ -302,6 +303,7 @@ AggregatorActor::behavior_type fedavg_aggregator(Self self, std::shared_ptr<Aggr
   auto& state = self->state;
   state.spec = std::move(*spec);
   state.splitter = FrameSplitter{"aggregator", state.spec.chunk_bytes};
+  state.starts = federation::StartSender{state.spec.round_values};
   self->set_down_handler([self](const caf::down_msg& down) { on_down(self, down); });
   if (const auto begun = begin(self, state.spec); begun) {
     run_effects(self, state.coordinator->start(now_of(self)));

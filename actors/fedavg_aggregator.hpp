@@ -14,6 +14,7 @@
 #include "federation/aggregator/collector.hpp"
 #include "federation/aggregator/round_coordinator.hpp"
 #include "federation/aggregator/run_journal.hpp"
+#include "federation/aggregator/start_sender.hpp"
 #include "federation/aggregator/strategies/strategy.hpp"
 #include "federation/common/crash_point.hpp"
 
@@ -27,6 +28,7 @@ struct AggregatorSpec {
   std::unique_ptr<federation::Strategy> strategy;
   federation::CollectorFactory collectors;
   std::vector<float> initial;
+  federation::RoundValues round_values;
   Hash256 adapter_fingerprint;  ///< what every hospital must have started from
   std::size_t chunk_bytes = std::size_t{1} << 20;
   std::shared_ptr<federation::RunJournal> journal;
@@ -51,6 +53,7 @@ struct AggregatorState {
   std::map<std::string, std::string> gone;         ///< those that may come back, and why they went
   std::map<std::string, federation::ChunkAssembler> assemblers;
   FrameSplitter splitter;
+  federation::StartSender starts;
 };
 
 AggregatorActor::behavior_type fedavg_aggregator(

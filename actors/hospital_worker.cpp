@@ -153,7 +153,7 @@ HospitalWorkerActor::behavior_type hospital_worker(WorkerSelf self,
         if (withdraws(self)) return;
         self->send(self->state.spec.client, ready_atom::value, std::move(ready));
       },
-      [self](train_atom, const federation::RoundStart& start) { train(self, start); },
+      [self](train_atom, const federation::ReceivedStart& start) { train(self, *start); },
       [self](settle_atom, std::uint32_t round, bool counted) {
         self->state.hospital->settle(round, counted);
       },

@@ -11,6 +11,7 @@
 #include "base/file_lock.hpp"
 #include "federation/client/hospital.hpp"
 #include "federation/session/hospital_journal.hpp"
+#include "federation/session/received_start.hpp"
 
 namespace hippocrypt::actors {
 
@@ -30,7 +31,7 @@ using HospitalReadyPointer = std::shared_ptr<HospitalReady>;
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::actors::HospitalReadyPointer)
 // An update has megabytes, which are moved to the thread beside and not encoded.
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::federation::RoundStart)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::federation::ReceivedStart)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::federation::Update)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::federation::FinalAdapter)
 
@@ -51,13 +52,13 @@ using HospitalClientActor = HospitalActor::extend<caf::reacts_to<ready_atom, Hos
                                                   // It is time for a sign of life.
                                                   caf::reacts_to<tick_atom>>;
 
-using HospitalWorkerActor =
-    caf::typed_actor<caf::reacts_to<join_atom>, caf::reacts_to<train_atom, federation::RoundStart>,
-                     // Whether the update of this round is in it.
-                     caf::reacts_to<settle_atom, std::uint32_t, bool>,
-                     caf::reacts_to<finish_atom, federation::FinalAdapter>,
-                     // The run has ended before its last round.
-                     caf::reacts_to<finish_atom>>;
+using HospitalWorkerActor = caf::typed_actor<caf::reacts_to<join_atom>,
+                                             caf::reacts_to<train_atom, federation::ReceivedStart>,
+                                             // Whether the update of this round is in it.
+                                             caf::reacts_to<settle_atom, std::uint32_t, bool>,
+                                             caf::reacts_to<finish_atom, federation::FinalAdapter>,
+                                             // The run has ended before its last round.
+                                             caf::reacts_to<finish_atom>>;
 
 struct HospitalWorkerSpec {
   federation::HospitalOptions options;

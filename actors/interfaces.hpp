@@ -18,7 +18,7 @@ using BlindServerActor = caf::typed_actor<
     caf::reacts_to<flush_atom>>;
 
 using HospitalActor = caf::typed_actor<
-    // RoundStart, RoundSummary or FinalAdapter from the aggregator.
+    // RoundStart, RoundChange, RoundSummary or FinalAdapter from the aggregator.
     caf::reacts_to<deliver_atom, Frame>,
     // INTERNAL: it may join.
     caf::reacts_to<join_atom>>;

@@ -119,8 +119,9 @@ void go_up(LinkSelf self, const Frame& frame) {
 void go_down(LinkSelf self, const Frame& frame) {
   auto& state = self->state;
   if (!state.far_end) return;
-  if (const auto start = federation::decode<federation::RoundStart>(*frame.bytes))
-    state.round = start->round;
+  using federation::RoundChange, federation::RoundStart;
+  if (const auto start = federation::decode_one_of<RoundStart, RoundChange>(*frame.bytes))
+    state.round = std::visit([](const auto& message) { return message.round; }, *start);
   const auto& site = state.spec.site;
   if (site.fails(FailureKind::crash, state.round) && state.crashed != state.round) {
     state.crashed = state.round;

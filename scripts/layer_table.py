@@ -101,6 +101,7 @@ LAYERS: dict[str, list[str]] = {
     "federation/plan": ["base", "crypto/core", "federation/protocol/core", *MODEL_MATH, "privacy",
                         "federation/common", "federation/adapter", "federation/client",
                         "model/files/hospital_part.hpp", "federation/secagg/common",
+                        "federation/optimizer/phases.hpp",
                         "base/net/link/block.hpp", "base/net/link/link.hpp"],
     "federation/optimizer": ["base", *MODEL_MATH, "task/config", "federation/common",
                              "federation/adapter", "federation/aggregator/strategies",

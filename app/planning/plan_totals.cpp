@@ -33,7 +33,7 @@ std::uint64_t RunPlan::server_bytes() const {
 }
 
 Traffic RunPlan::aggregator_total(const HospitalPlan& hospital) const {
-  return hospital.aggregator.total(config.training_rounds() + (evaluation ? 1 : 0));
+  return hospital.aggregator.total();
 }
 
 Traffic RunPlan::network_round(const HospitalPlan& hospital) const {

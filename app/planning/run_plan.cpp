@@ -173,7 +173,7 @@ class Outlook {
           "evaluation_skipped", skipped_evaluations_sentence(found.name, found.budget)));
     if (!out_.is_alone()) {
       HIPPOCRYPT_TRY(found.aggregator,
-                     federation::aggregator_traffic(config, hospital, out_.values, shape->hidden));
+                     federation::aggregator_traffic(config, hospital, plan.adapter));
     }
     out_.hospitals.push_back(std::move(found));
     if (!first_plan_) first_plan_ = std::make_unique<federation::LocalPlan>(std::move(plan));

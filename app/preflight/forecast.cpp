@@ -25,9 +25,8 @@ constexpr std::uint64_t journal_bytes = std::uint64_t{64} << 20;
 constexpr std::uint64_t kept_adapters = 16;
 constexpr std::uint64_t value_bytes = 8;
 
-Result<std::size_t> trained_values(const FederationConfig& config,
-                                   const model::ModelConfig& shape) {
-  HIPPOCRYPT_TRY(const auto adapter, federation::make_initial_adapter(config, shape));
+std::size_t trained_values(const FederationConfig& config, const model::ModelConfig& shape,
+                           const model::LoraAdapter& adapter) {
   return model::trainable_count(shape, adapter.config(),
                                 federation::trainable_of(config.adapter.mode));
 }
@@ -47,11 +46,12 @@ double share_of(const protocol::BlockRange& range, std::size_t blocks) {
 Result<SiteForecast> forecast_hospital(const SiteFile& site, const FederationConfig& config,
                                        const model::ModelConfig& shape,
                                        std::uint64_t feature_rows) {
-  HIPPOCRYPT_TRY(const std::size_t values, trained_values(config, shape));
+  HIPPOCRYPT_TRY(const auto adapter, federation::make_initial_adapter(config, shape));
+  const std::size_t values = trained_values(config, shape, adapter);
   HIPPOCRYPT_TRY(const auto server, federation::server_traffic(
                                         config, shape, federation::HintStorage::of(site.hospital)));
   HIPPOCRYPT_TRY(const auto aggregator,
-                 federation::aggregator_traffic(config, hospital_index(config, site), values));
+                 federation::aggregator_traffic(config, hospital_index(config, site), adapter));
   const auto memory = federation::forecast_memory(config, shape, SIZE_MAX, feature_rows);
   SiteForecast out;
   out.memory_bytes = memory.hospital_process();
@@ -91,7 +91,8 @@ Result<SiteForecast> forecast_server(const SiteFile& site, const FederationConfi
 
 Result<SiteForecast> forecast_aggregator(const FederationConfig& config,
                                          const model::ModelConfig& shape) {
-  HIPPOCRYPT_TRY(const std::size_t values, trained_values(config, shape));
+  HIPPOCRYPT_TRY(const auto adapter, federation::make_initial_adapter(config, shape));
+  const std::size_t values = trained_values(config, shape, adapter);
   SiteForecast out;
   const std::uint64_t updates = config.hospitals.size() + kept_adapters;
   out.memory_bytes = journal_bytes + updates * values * value_bytes;

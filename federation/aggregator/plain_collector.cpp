@@ -32,9 +32,10 @@ Status PlainCollector::receive_update(Update update) {
   if (awaited_.count(name) == 0) {
     return Error{Errc::stale, name + ": its update has already come, or nobody is waiting for it"};
   }
-  if (update.values.size() != size_) {
+  const std::size_t size = size_ - sent_.left_out_of_update(round_);
+  if (update.values.size() != size) {
     return Error{Errc::mismatch, name + ": sent " + std::to_string(update.values.size()) +
-                                     " values; the adapter has " + std::to_string(size_)};
+                                     " values; the adapter has " + std::to_string(size)};
   }
   if (!is_finite(update.values)) {
     return Error{Errc::not_finite, name + ": sent NaN or infinity"};
@@ -64,7 +65,7 @@ Result<Contributions> PlainCollector::take() {
   all.round = round_;
   all.hospitals = contributors();
   for (const auto& name : all.hospitals) {
-    all.updates.push_back(std::move(updates_.at(name)));
+    sent_.widen(round_, all.updates.emplace_back(std::move(updates_.at(name))));
     all.weights.push_back(weights_.at(name));
   }
   updates_.clear();

@@ -5,14 +5,16 @@
 #include <map>
 
 #include "federation/aggregator/collector.hpp"
+#include "federation/common/round_values.hpp"
 
 namespace hippocrypt::federation {
 
 class PlainCollector : public Collector {
  public:
-  /// `weights` of every hospital that may take part; `size` values an update (d).
-  PlainCollector(std::map<std::string, std::uint32_t> weights, std::size_t size)
-      : weights_{std::move(weights)}, size_{size} {}
+  /// `weights` of every hospital that may take part; `size` values a whole update (d).
+  PlainCollector(std::map<std::string, std::uint32_t> weights, std::size_t size,
+                 RoundValues sent = {})
+      : weights_{std::move(weights)}, size_{size}, sent_{std::move(sent)} {}
 
   std::vector<Outgoing> begin(std::uint32_t round, std::uint32_t attempt,
                               const std::vector<std::string>& participants) override;
@@ -34,6 +36,7 @@ class PlainCollector : public Collector {
  private:
   std::map<std::string, std::uint32_t> weights_;
   std::size_t size_;
+  RoundValues sent_;
   std::uint32_t round_ = 0;
   std::vector<std::string> participants_;
   std::set<std::string> awaited_;

@@ -53,7 +53,6 @@ Result<Update> Hospital::train_and_evaluate(const RoundStart& start, const std::
   Update update;
   if (evaluator_ && start.round == site_->config().training_rounds() + 1) {
     HIPPOCRYPT_TRY_VOID(check_global(start.values));
-    update.values.resize(start.values.size());
   } else {
     HIPPOCRYPT_TRY(update, train_checked(start, stop, on_step));
   }

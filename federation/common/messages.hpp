@@ -42,6 +42,9 @@ struct RoundStart {
   std::uint32_t round = 0;    ///< from 1
   std::uint32_t attempt = 0;  ///< from 1 within the round
   std::vector<float> values;
+  std::optional<Hash256> known_hash = {};  ///< The receiver computes it. It is never encoded.
+
+  Hash256 hash() const { return known_hash ? *known_hash : start_hash(values); }
 
   template <class Codec, class Self>
   static void code(Codec& codec, Self& self) {
@@ -50,9 +53,29 @@ struct RoundStart {
   }
 };
 
+/// aggregator → hospital, in place of a RoundStart: the round starts from the values of the one
+/// before, with `values` from the place `first` on.
+struct RoundChange {
+  static constexpr MessageType message_type = MessageType::round_change;
+  std::uint32_t round = 0;
+  std::uint32_t attempt = 0;
+  Hash256 before{};  ///< start_hash() of the values that it changes
+  std::uint64_t first = 0;
+  std::vector<float> values;
+
+  template <class Codec, class Self>
+  static void code(Codec& codec, Self& self) {
+    codec.numbers(self.round, self.attempt);
+    codec.raw(self.before);
+    codec.numbers(self.first);
+    codec.values(self.values);
+  }
+};
+
 enum class UpdateStatus : std::uint8_t { contributed = 0, sat_out = 1, failed = 2 };
 
-/// hospital → aggregator: new values minus the round's start, or why there are none.
+/// hospital → aggregator: new values minus the round's start, or why there are none. It has only
+/// the values that RoundValues names for its round.
 struct Update {
   static constexpr MessageType message_type = MessageType::update;
   std::string hospital;

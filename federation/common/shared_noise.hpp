@@ -1,6 +1,6 @@
 #pragma once
 // Describes the masked vector of a run with shared noise, which holds in this order:
-// - a share, with one integer for each value of the adapter;
+// - a share, with one integer for each value that RoundValues names for the round;
 // - secagg.range if the hospital's budget allowed the step, and otherwise 0;
 // - in some rounds a head's whitening matrix, scaled to fill secagg.range;
 // - an evaluation's counts.

@@ -1,5 +1,7 @@
 #include "federation/optimizer/phases.hpp"
 
+#include <algorithm>
+
 namespace hippocrypt::federation {
 
 TrainingPhases::TrainingPhases(const FederationConfig& config) : parts_{config} {
@@ -45,6 +47,25 @@ void TrainingPhases::clear_fixed_rows(std::uint64_t step, const Matrix& head,
     if (taught_rows_[row]) continue;
     std::ranges::fill(gradient.last(head.size()).subspan(row * head.cols(), head.cols()), 0.0F);
   }
+}
+
+RoundValues round_values_of(const FederationConfig& config, const model::LoraAdapter& adapter) {
+  const TrainingPhases phases{config};
+  const std::size_t lora_and_head = phases.whole().size(adapter);
+  std::vector<RoundValues::OfPhase> all;
+  for (const Phase& phase : phases.all()) {
+    if (phase.steps == 0) continue;
+    const ChangedValues changed =
+        phase.part->changed_values(phase, adapter, lora_and_head - adapter.head().size());
+    const bool sends_gradient = config.shares_noise() && !phase.passes_model();
+    const std::uint64_t end = (phase.first_step + phase.steps) / config.run.steps_per_round;
+    all.push_back({std::min<std::uint64_t>(end, config.training_rounds()),
+                   sends_gradient ? ValueRange{0, phase.size(adapter)} : changed.by_steps,
+                   changed.by_round});
+  }
+  // The round of the last evaluation trains nothing.
+  if (config.evaluation.is_enabled()) all.emplace_back();
+  return {lora_and_head + adapter.names().size() + adapter.output().size(), std::move(all)};
 }
 
 void finish_selection(const FederationConfig& config, const model::LoraConfig& shape,

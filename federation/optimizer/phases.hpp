@@ -34,6 +34,9 @@ class TrainingPhases {
   std::vector<bool> taught_rows_;
 };
 
+/// Returns what each round of a run with this adapter carries.
+RoundValues round_values_of(const FederationConfig& config, const model::LoraAdapter& adapter);
+
 /// Lets every part end its round, if that step ends one. `values` is the flat form of an adapter of
 /// this shape, and its tables are the mean of so many hospitals. Only one party of a run may do
 /// this.

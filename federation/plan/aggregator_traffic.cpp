@@ -10,6 +10,7 @@
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
 #include "federation/common/shared_noise.hpp"
+#include "federation/optimizer/phases.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "federation/secagg/common/messages.hpp"
 #include "federation/secagg/common/session.hpp"
@@ -47,20 +48,20 @@ std::map<MemberIndex, Entry> entries(std::size_t count, std::optional<std::size_
   return all;
 }
 
-/// Of one attempt in which everybody takes part (federation/secagg says who sends what).
-Traffic secagg_traffic(const secagg::Session& session, std::size_t index, std::size_t values) {
+/// Of one attempt in which everybody takes part (federation/secagg says who sends what), without
+/// the masked values.
+Traffic secagg_traffic(const secagg::Session& session, std::size_t index) {
   const std::size_t count = session.roster().size();
   const auto size = [&](Bytes body) -> std::uint64_t {
     return encode(RoundMessage{session.roster()[static_cast<MemberIndex>(index)].name, 1, 1,
                                RoundMessageKind::key_advert, std::move(body)})
         .size();
   };
-  const std::vector<std::uint32_t> words(values);
   const secagg::SealedShares shares{entries<secagg::SealedShare>(count, index)};
   const secagg::KeyBook book{entries<secagg::KeyAdvert>(count)};
   Traffic out;
   out.up = size(encode(session, secagg::KeyAdvert{})) + size(encode_bundle(session, shares)) +
-           size(encode_masked_update(session, words)) +
+           size(encode_masked_update(session, {})) +
            size(encode(session, secagg::SurvivorSignature{})) +
            size(encode(session, secagg::UnmaskShares{entries<secagg::UnmaskShare>(count)}));
   out.down =
@@ -77,37 +78,47 @@ RoundSummary full_summary(const FederationConfig& config) {
   return summary;
 }
 
+/// Returns the bytes of a round's messages, without its start and the values of its update.
+Result<Traffic> traffic_beside_values(const FederationConfig& config, std::size_t index) {
+  Traffic out{0, encode(full_summary(config)).size()};
+  if (!config.masks_sums()) {
+    Update update;
+    update.hospital = config.hospitals[index].name;
+    return out + Traffic{encode(update).size(), 0};
+  }
+  const auto groups = secagg::groups_of(config.hospitals.size());
+  const auto own = std::ranges::find_if(
+      groups, [index](const auto& group) { return index < group.first + group.count; });
+  HIPPOCRYPT_TRY(const auto session, sample_session(config, *own));
+  return out + secagg_traffic(*session, index - own->first);
+}
+
+std::uint64_t start_bytes(const RoundValues& values, std::uint32_t round) {
+  const std::size_t count = round == 1 ? values.all() : values.at(round - 1).changed.count;
+  const Bytes empty = count == values.all() ? encode(RoundStart{}) : encode(RoundChange{});
+  return empty.size() + count * sizeof(float);
+}
+
 }  // namespace
 
 Result<AggregatorTraffic> aggregator_traffic(const FederationConfig& config, std::size_t index,
-                                             std::size_t trained, std::size_t hidden) {
+                                             const model::LoraAdapter& adapter) {
   const std::string& name = config.hospitals[index].name;
-  const std::vector<float> values(trained);
+  const RoundValues values = round_values_of(config, adapter);
+  HIPPOCRYPT_TRY(const Traffic beside_values, traffic_beside_values(config, index));
   AggregatorTraffic out;
-  RoundStart start;
-  start.values = values;
   out.join.up = encode(Join{name, {}, {}}).size();
-  out.round.down = encode(start).size() + encode(full_summary(config)).size();
-  out.finish.down = encode(FinalAdapter{values}).size();
+  out.finish.down = encode(FinalAdapter{}).size() + values.all() * sizeof(float);
   out.heartbeat = encode(Heartbeat{name, 1, 1}).size();
-  if (config.masks_sums()) {
-    const auto groups = secagg::groups_of(config.hospitals.size());
-    const auto own = std::find_if(groups.begin(), groups.end(), [index](const auto& group) {
-      return index < group.first + group.count;
-    });
-    HIPPOCRYPT_TRY(const auto session, sample_session(config, *own));
-    out.round +=
-        secagg_traffic(*session, index - own->first, values.size() + config.evaluation_values());
-    for (std::uint32_t round = 1; round <= config.run.rounds; ++round)
-      out.beside_shares.up += values_after_share(config, round, hidden + 1) * sizeof(std::uint32_t);
-    out.round_frames = {5, 6};
-    return out;
+  out.round_frames = config.masks_sums() ? FrameCount{5, 6} : FrameCount{1, 2};
+  const std::uint32_t rounds = config.training_rounds() + (config.evaluation.is_enabled() ? 1 : 0);
+  for (std::uint32_t round = 1; round <= rounds; ++round) {
+    const std::size_t sent = values.at(round).update.count + config.evaluation_values() +
+                             values_after_share(config, round, adapter.head().cols());
+    const Traffic both = beside_values + Traffic{sent * sizeof(float), start_bytes(values, round)};
+    out.all_rounds += both;
+    out.round = {std::max(out.round.up, both.up), std::max(out.round.down, both.down)};
   }
-  Update update;
-  update.hospital = name;
-  update.values.resize(values.size() + config.evaluation_values());
-  out.round.up = encode(update).size();
-  out.round_frames = {1, 2};
   return out;
 }
 

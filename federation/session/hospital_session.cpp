@@ -1,6 +1,7 @@
 #include "federation/session/hospital_session.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "hippocrypt/check.hpp"
 
@@ -21,16 +22,23 @@ Heartbeat HospitalSession::heartbeat() const {
 
 SessionActions HospitalSession::on_frame(ByteView frame) {
   SessionActions out;
-  auto message = decode_one_of<RoundStart, RoundMessage, RoundSummary, FinalEvaluation,
+  const auto refuse = [&out](const Error& error) {
+    out.emplace_back(TellHospital{
+        0, Notice::info("message_refused", "received an invalid message: " + to_string(error))});
+  };
+  auto message = decode_one_of<RoundStart, RoundChange, RoundMessage, RoundSummary, FinalEvaluation,
                                FinalAdapter, RunEnded>(frame);
   if (!message) {
-    out.emplace_back(TellHospital{
-        0, Notice::info("message_refused",
-                        "received an invalid message: " + to_string(message.error()))});
+    refuse(message.error());
     return out;
   }
   const Handle handle{
-      [&](RoundStart& start) { on_start(std::move(start), out); },
+      [&](RoundStart& start) { on_start(received_start(std::move(start)), out); },
+      [&](const RoundChange& change) {
+        // After a refusal, the heartbeat names another round, which brings the whole start.
+        auto start = received_start(change, start_);
+        start ? on_start(std::move(*start), out) : refuse(start.error());
+      },
       [&](const RoundMessage& part) { on_message(part, out); },
       [&](const RoundSummary& summary) { on_summary(summary, out); },
       [](const FinalEvaluation&) {},  // The run's observer keeps it.
@@ -47,15 +55,15 @@ SessionActions HospitalSession::on_frame(ByteView frame) {
   return out;
 }
 
-void HospitalSession::on_start(RoundStart start, SessionActions& out) {
-  const AttemptId id{start.round, start.attempt};
+void HospitalSession::on_start(ReceivedStart start, SessionActions& out) {
+  const AttemptId id{start->round, start->attempt};
   if (round_ && id < round_->id) {
     out.emplace_back(TellHospital{
         id.round,
         Notice::info("message_refused", "received the start of an attempt that is over")});
     return;
   }
-  const Hash256 hash = start_hash(start.values);
+  const Hash256 hash = start->hash();
   const Hash256 first = round_ && round_->id.round == id.round ? round_->start : hash;
   if (!round_ || round_->id != id) {
     end_attempt(out);
@@ -70,7 +78,7 @@ void HospitalSession::on_start(RoundStart start, SessionActions& out) {
     return give_up_attempt(
         {Errc::tampered, "the aggregator sent two different adapters for one round"}, out);
   }
-  round_->values = std::move(start.values);
+  start_ = std::move(start);
   if (parts_.secure != nullptr && round_->secure == nullptr) {
     auto attempt = SecureAttempt::open(
         {parts_.secure, *parts_.journal, parts_.folder, *parts_.random, parts_.on_point}, id, hash);
@@ -82,14 +90,12 @@ void HospitalSession::on_start(RoundStart start, SessionActions& out) {
 }
 
 void HospitalSession::train(SessionActions& out) {
-  RoundStart start{round_->id.round, round_->id.attempt, std::move(round_->values)};
-  round_->values = {};
   if (!training_) {
-    training_ = start.round;
-    out.emplace_back(TrainRound{std::move(start)});
-  } else if (*training_ != start.round) {
+    training_ = start_->round;
+    out.emplace_back(TrainRound{start_});
+  } else if (*training_ != start_->round) {
     if (!next_) out.emplace_back(StopTraining{});
-    next_ = std::move(start);
+    next_ = start_;
   }
 }
 
@@ -99,8 +105,7 @@ SessionActions HospitalSession::on_trained(Update update) {
   const bool is_current = round_ && update.round == round_->id.round;
   if (next_ && round_ && next_->round == round_->id.round && !is_current) {
     training_ = next_->round;
-    out.emplace_back(TrainRound{std::move(*next_)});
-    next_.reset();
+    out.emplace_back(TrainRound{std::exchange(next_, {})});
     return out;
   }
   next_.reset();

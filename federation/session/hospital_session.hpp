@@ -12,6 +12,7 @@
 
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
+#include "federation/session/received_start.hpp"
 #include "federation/session/secure_attempt.hpp"
 #include "hippocrypt/notice.hpp"
 
@@ -25,7 +26,7 @@ struct SendFrame {
 /// the last was answered. A round that is asked for again, as after a restart, is answered again by
 /// the very same update.
 struct TrainRound {
-  RoundStart start;
+  ReceivedStart start;
 };
 /// The round that is being trained is of no use any more: stop at the next step.
 struct StopTraining {};
@@ -73,13 +74,12 @@ class HospitalSession {
   struct Round {
     AttemptId id;
     Hash256 start{};            ///< start_hash() of the first values that came for the round
-    std::vector<float> values;  ///< that it starts from, until they are handed to training
     bool is_broken = false;     ///< nothing more is said in this attempt
     std::unique_ptr<SecureAttempt> secure;
     std::optional<Update> update;  ///< trained, waiting for masks
   };
   void reach(std::string_view point) const;
-  void on_start(RoundStart start, SessionActions& out);
+  void on_start(ReceivedStart start, SessionActions& out);
   void on_message(const RoundMessage& message, SessionActions& out);
   void on_summary(const RoundSummary& summary, SessionActions& out);
   void train(SessionActions& out);
@@ -91,7 +91,8 @@ class HospitalSession {
   Parts parts_;
   std::optional<Round> round_;
   std::optional<std::uint32_t> training_;  ///< the round that the worker is busy with
-  std::optional<RoundStart> next_;         ///< to be trained after it
+  ReceivedStart next_;                     ///< to be trained after it
+  ReceivedStart start_;                    ///< the newest, which a RoundChange refers to
 };
 
 }  // namespace hippocrypt::federation

@@ -51,8 +51,8 @@ inline actors::HospitalWorkerActor::behavior_type stand_in_worker(
         self->send(client, actors::ready_atom::value,
                    std::make_shared<actors::HospitalReady>(stand_in.set_up()));
       },
-      [=](actors::train_atom, const federation::RoundStart& start) {
-        self->send(client, actors::trained_atom::value, stand_in.train(start));
+      [=](actors::train_atom, const federation::ReceivedStart& start) {
+        self->send(client, actors::trained_atom::value, stand_in.train(*start));
       },
       [](actors::settle_atom, std::uint32_t, bool) {},
       [=](actors::finish_atom, const federation::FinalAdapter&) {

@@ -31,6 +31,7 @@ std::vector<Kind> kinds() {
   static const Bytes piece{9, 8, 7};
   return {kind_of(sample_join()),
           kind_of(RoundStart{3, 2, {1, 2, 3}}),
+          kind_of(RoundChange{3, 2, Hash256{7}, 1, {2, 3}}),
           kind_of(sample_update()),
           kind_of(FinalAdapter{{4, 5}}),
           kind_of(sample_progress()),

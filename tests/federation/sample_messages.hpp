@@ -107,7 +107,8 @@ inline std::vector<Bytes> sample_frames() {
           encode(sample_witness()),
           encode(SiteNotice{"waiting for riverside"}),
           encode(FinalEvaluation{{'{', '}'}}),
-          encode(RunOrigin{{'{', '}'}})};
+          encode(RunOrigin{{'{', '}'}}),
+          encode(RoundChange{3, 2, Hash256{7}, 1, {2, 3}})};
 }
 
 }  // namespace hippocrypt::federation::test

@@ -42,10 +42,10 @@ TEST(FrameTest, OpensToWhatWasEncoded) {
 TEST(FrameTest, HeaderHasTheDocumentedBytes) {
   const Bytes frame =
       encode_frame(MessageType::setup_request, counting_bytes(3), counting_bytes(2));
-  // magic, version 5, type 4, envelope length 3, body length 2, the envelope, then 41 zeros.
+  // magic, version 6, type 4, envelope length 3, body length 2, the envelope, then 41 zeros.
   const std::string wanted =
       "48504331"
-      "0500"
+      "0600"
       "0400"
       "03000000"
       "0200000000000000"
@@ -76,14 +76,14 @@ TEST(FrameTest, ForeignMagicIsMalformed) {
 }
 
 TEST(FrameTest, AnotherVersionIsUnsupportedAndNamesBoth) {
-  for (const int version : {0, 1, 4, 65535}) {
+  for (const int version : {0, 1, 5, 65535}) {
     Bytes frame = sample_frame();
     overwrite(frame, 4, static_cast<std::uint16_t>(version));
     const auto opened = open_frame(frame);
     ASSERT_EQ(errc_of(opened), Errc::unsupported);
     EXPECT_EQ(opened.error().detail,
               "the peer speaks protocol version " + std::to_string(version) +
-                  ", but this program speaks version 5; run the same release on both sides");
+                  ", but this program speaks version 6; run the same release on both sides");
   }
 }
 

@@ -57,7 +57,7 @@ Result<std::vector<float>> PrivateEvaluator::answer(const RoundStart& start,
   const FederationConfig& config = parts_.site.config();
   StoredCounts next{start.round, {}, std::vector<float>(config.evaluation_values())};
   if (!config.evaluation.is_due(start.round - 1, config.training_rounds())) return next.values;
-  next.start = to_hex(start_hash(start.values));
+  next.start = to_hex(start.hash());
   const auto file = parts_.folder / stored_counts_file;
   HIPPOCRYPT_TRY(StoredCounts last, load_counts(file));
   if (last.round == next.round && last.start == next.start) {
@@ -121,8 +121,8 @@ Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
   reach("evaluation scored", start.round);
   // A patient may have withdrawn during the scoring.
   HIPPOCRYPT_TRY_VOID(check_may_continue(parts_.resources, stop));
-  HIPPOCRYPT_TRY_VOID(save_counts(parts_.folder / stored_counts_file,
-                                  {start.round, to_hex(start_hash(start.values)), {}}));
+  HIPPOCRYPT_TRY_VOID(
+      save_counts(parts_.folder / stored_counts_file, {start.round, to_hex(start.hash()), {}}));
   HIPPOCRYPT_TRY_VOID(round.next_lot());
   if (const BeforeStep& allows = parts_.resources.before_step; allows && !allows(stop))
     return Error{Errc::cancelled, "stopped by the user"};

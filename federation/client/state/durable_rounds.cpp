@@ -58,7 +58,9 @@ Result<std::unique_ptr<DurableRounds>> DurableRounds::open(LocalSite& site,
 /// The trainer goes on from `state`.
 Status DurableRounds::take(std::optional<RoundState> state) {
   Checkpoint& training = state->training;
-  if (!training.values.empty() && training.values.size() != site_.start_values().size()) {
+  const RoundValues& sent = site_.trainer().round_values();
+  const std::size_t size = training.values.size();
+  if (size != 0 && size != sent.all() && size != sent.at(state->round).update.count) {
     return Error{Errc::mismatch, "the saved update does not have the adapter's size"};
   }
   HIPPOCRYPT_TRY_VOID(site_.trainer().restore(std::move(training.optimizer), training.steps_done,
@@ -111,16 +113,23 @@ Result<std::vector<float>> DurableRounds::train_journalled(const RoundStart& sta
   return update;
 }
 
+/// An update has all values when it is trained, and in a state of protocol version 5.
+void DurableRounds::narrow(std::uint32_t round, std::vector<float>& update) const {
+  const RoundValues& sent = site_.trainer().round_values();
+  if (update.size() == sent.all()) sent.narrow(round, update);
+}
+
 Result<Update> DurableRounds::answer_again() const {
   HIPPOCRYPT_TRY(auto kept, load_round_state(state_file()));
   if (!kept) return Error{Errc::not_found, state_file().string() + " is gone"};
+  narrow(kept->round, kept->training.values);
   return take_update(*kept);
 }
 
 Result<Update> DurableRounds::train(const RoundStart& start, const std::atomic<bool>& stop,
                                     const StepCallback& on_step,
                                     const std::function<Traffic()>& traffic) {
-  const Hash256 hash = start_hash(start.values);
+  const Hash256 hash = start.hash();
   if (start.round == state_.round && hash == state_.start) return answer_again();
   if (start.round <= state_.round) {
     return Error{Errc::stale, "round " + std::to_string(start.round) +
@@ -148,6 +157,7 @@ Result<Update> DurableRounds::train(const RoundStart& start, const std::atomic<b
     next.status = UpdateStatus::contributed;
     next.reason.clear();
     next.training.values = std::move(trained).value();
+    narrow(start.round, next.training.values);
     next.next_step = std::uint64_t{start.round} * site_.config().run.steps_per_round;
   }
   next.training.steps_done = site_.trainer().steps_done();

@@ -55,6 +55,7 @@ class DurableRounds {
   Result<std::vector<float>> train_journalled(const RoundStart& start, const Hash256& hash,
                                               const std::atomic<bool>& stop,
                                               const StepCallback& on_step);
+  void narrow(std::uint32_t round, std::vector<float>& update) const;
   Result<Update> answer_again() const;
   void adopt(RoundState kept);
 

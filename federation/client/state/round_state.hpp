@@ -20,7 +20,7 @@ struct RoundState {
   std::uint64_t next_step = 0;  ///< of the whole training; rounds that were missed count
   std::uint32_t rounds_sat_out = 0;
   Bytes local;  ///< The file has this field, which only stored runs with SCAFFOLD have filled.
-  /// `values` is the round's update, empty where there is none.
+  /// `values` is the round's update as it is sent. It is empty without one, and with shared noise.
   Checkpoint training;
 };
 

@@ -14,7 +14,7 @@ Hash256 purpose_of_share(LocalSite& site, const RoundStart& start) {
   Sha256 hash;
   hash.add_field(site.run());
   hash.add(params.roster).add_u64(params.sharing.contributors).add_u64(params.sharing.colluders);
-  return hash.add_u64(start.round).add(start_hash(start.values)).finish();
+  return hash.add_u64(start.round).add(start.hash()).finish();
 }
 
 std::filesystem::path share_file(const std::filesystem::path& folder, const RoundStart& start) {
@@ -32,7 +32,7 @@ Status store_share(LocalSite& site, const std::filesystem::path& folder, const R
 Result<std::shared_ptr<const privacy::NoiseShare>> share_for_round(
     LocalSite& site, const std::filesystem::path& folder, const RoundStart& start) {
   const privacy::DpSgdParams& params = site.engine().params();
-  const std::size_t size = start.values.size();
+  const std::size_t size = site.trainer().round_values().at(start.round).update.count;
   auto share = privacy::NoiseShare::load(share_file(folder, start), purpose_of_share(site, start),
                                          size, params.share_log2_sigma);
   if (!share) {

@@ -32,7 +32,8 @@ LocalTrainer::LocalTrainer(LocalModel& local, AdapterOptimizer optimizer,
       engine_{engine},
       before_batch_{std::move(before_batch)},
       unit_tokens_{token_counts(units_)},
-      drift_{local.config.aggregation} {}
+      drift_{local.config.aggregation},
+      round_values_{round_values_of(local.config, local.adapter)} {}
 
 Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::uint64_t index,
                                            StepReport& report, const std::atomic<bool>& stop) {
@@ -62,21 +63,23 @@ Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::ui
 
 Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_t index,
                                       std::vector<float>& values, const std::atomic<bool>& stop) {
-  local_.load(values);
+  if (!values.empty()) local_.load(values);
   StepReport report{.learning_rate = optimizer_.rate_at(index)};
   HIPPOCRYPT_TRY(ClippedSum sum, sum_batch(round, index, report, stop));
   report.rejected = sum.rejected();
   rejected_units_ += report.rejected;
   report.clipped = sum.clipped();
   report.clip = sum.rule().clip;
-  std::vector<float> gradient(sum.size());
-  if (engine_.params().sharing.is_shared()) {
-    const auto share = round.share(std::move(sum), values.size(), local_.threads);
+  std::vector<float> gradient;
+  if (shares_noise()) {
+    const std::size_t size = std::max(sum.size(), round_values_.at(aggregated_round_).update.count);
+    const auto share = round.share(std::move(sum), size, local_.threads);
     if (keep_share_) HIPPOCRYPT_TRY_VOID(keep_share_(share));
   } else {
+    gradient.resize(sum.size());
     round.privatize(std::move(sum), gradient, local_.threads);
+    local_.phases.clear_fixed_rows(index, local_.adapter.head(), gradient);
   }
-  local_.phases.clear_fixed_rows(index, local_.adapter.head(), gradient);
   if (!local_.phases.at(index).passes_model()) {
     // A step on stored rows is measured in clipping norms, also where the norm changes.
     for (float& value : gradient) value *= static_cast<float>(engine_.params().clip / report.clip);
@@ -87,7 +90,7 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
 }
 
 Result<StepReport> LocalTrainer::forfeit(std::uint64_t index, std::vector<float>& values) {
-  const std::vector<float> zeros(optimizer_.gradient_size(index));
+  const std::vector<float> zeros(shares_noise() ? 0 : optimizer_.gradient_size(index));
   if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, zeros, engine_.clip()));
   HIPPOCRYPT_TRY_VOID(replay(index, zeros, values));
   ++forfeited_;
@@ -158,11 +161,10 @@ Result<std::vector<float>> LocalTrainer::train_round(std::uint32_t round, std::u
                  fmt::format("the round's adapter has {} values; this hospital's has {}",
                              global.size(), local_.flat_size())};
   }
-  std::vector<float> values = global;
-  if (drift_.wants_anchor()) {
-    local_.load(values);
-    drift_.set_anchor(local_.phases.at(first_step).values(local_.adapter));
-  }
+  std::vector<float> values;
+  if (!shares_noise()) values = global;
+  if (shares_noise() || drift_.wants_anchor()) local_.load(global);
+  if (drift_.wants_anchor()) drift_.set_anchor(local_.phases.at(first_step).values(local_.adapter));
   std::uint64_t done = 0;
   if (kept) {
     HIPPOCRYPT_TRY(done, kept(values));
@@ -217,6 +219,10 @@ std::vector<Notice> LocalTrainer::take_warnings() {
 
 Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
                             std::vector<float>& values) {
+  if (shares_noise()) {
+    ++steps_done_;
+    return {};
+  }
   if (update.size() != optimizer_.gradient_size(step)) {
     return Error{Errc::mismatch, "the journal's update does not have the adapter's size"};
   }
@@ -230,10 +236,15 @@ Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
   return {};
 }
 
+OptimizerState LocalTrainer::optimizer_state() const {
+  return shares_noise() ? OptimizerState{} : optimizer_.state();
+}
+
 Status LocalTrainer::restore(OptimizerState state, std::uint64_t steps_done,
                              std::uint64_t next_step) {
   // It was saved after the last step that was taken, and is of what that step trained.
-  HIPPOCRYPT_TRY_VOID(optimizer_.restore(std::move(state), next_step > 0 ? next_step - 1 : 0));
+  if (!shares_noise())
+    HIPPOCRYPT_TRY_VOID(optimizer_.restore(std::move(state), next_step > 0 ? next_step - 1 : 0));
   steps_done_ = steps_done;
   return {};
 }

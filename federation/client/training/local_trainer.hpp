@@ -61,9 +61,9 @@ class LocalTrainer {
   using KeptSteps = std::function<Result<std::uint64_t>(std::vector<float>& values)>;
 
   /// A federation's round (from 1) of `steps` steps from `global`, the first of them `kept`:
-  /// returns new minus old values. Errors: those
-  /// of take_steps (budget_exhausted: the hospital sits this round out) and `kept`, mismatch
-  /// (`global` has another length), not_finite (training diverged).
+  /// returns new minus old values, or none with shared noise. Errors: those of take_steps
+  /// (budget_exhausted: the hospital sits this round out) and `kept`, mismatch (`global` has
+  /// another length), not_finite (training diverged).
   Result<std::vector<float>> train_round(std::uint32_t round, std::uint32_t steps,
                                          const std::vector<float>& global,
                                          const std::atomic<bool>& stop, const StepCallback& on_step,
@@ -91,13 +91,14 @@ class LocalTrainer {
   ConstantTime* constant_time() { return constant_time_ ? &*constant_time_ : nullptr; }
 
   const std::vector<DataUnit>& units() const { return units_; }
+  const RoundValues& round_values() const { return round_values_; }
 
   /// Gets every step's update, with noise on it, and the clip norm after it before the adapter
   /// moves; an error ends the step there, and its lot is lost.
   using UpdateKeeper =
       std::function<Status(std::uint64_t step, std::span<const float> update, double clip)>;
   void keep_updates(UpdateKeeper keeper) { keep_update_ = std::move(keeper); }
-  /// With shared noise, it gets the step's share, and the local update is zero.
+  /// With shared noise, it gets the step's share, and the local update is empty.
   using ShareKeeper = std::function<Status(const privacy::NoiseShare& share)>;
   void keep_shares(ShareKeeper keeper) { keep_share_ = std::move(keeper); }
   /// Takes a step (from 0, of the whole training) with an update that was kept: no lot, no charge.
@@ -105,7 +106,7 @@ class LocalTrainer {
   Status replay(std::uint64_t step, std::span<const float> update, std::vector<float>& values);
 
   std::uint64_t steps_done() const { return steps_done_; }
-  OptimizerState optimizer_state() const { return optimizer_.state(); }
+  OptimizerState optimizer_state() const;
   /// Goes on from a checkpoint of the same configuration: `steps_done` steps were taken, the last
   /// of them just before `next_step` of the whole training (more, where rounds were missed).
   /// Errors: those of AdapterOptimizer::restore.
@@ -117,6 +118,8 @@ class LocalTrainer {
   model::LoraAdapter adapter_of(const std::vector<float>& values) const;
 
  private:
+  /// The aggregator then takes the steps, and the hospital moves neither values nor an optimizer.
+  bool shares_noise() const { return engine_.params().sharing.is_shared(); }
   Status check_rounds_count(std::uint32_t round);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values, const std::atomic<bool>& stop);
@@ -132,6 +135,7 @@ class LocalTrainer {
   BeforeBatch before_batch_;
   std::vector<std::uint32_t> unit_tokens_;  ///< length of each unit, for the lots' capacity
   DriftCorrection drift_;
+  RoundValues round_values_;
   std::uint64_t steps_done_ = 0;
   /// Is 0 without an aggregator, which selects the words from the sum of all hospitals.
   std::uint32_t aggregated_round_ = 0;

@@ -77,6 +77,11 @@ class HeadPart final : public TrainablePart {
     return {adapter.head().size() + phase.companion_values};
   }
 
+  ChangedValues changed_values(const Phase&, const model::LoraAdapter& adapter,
+                               std::size_t head) const override {
+    return {{head, adapter.head().size() + adapter.config().head().name_values}};
+  }
+
   /// The gradient is for whitened features, and the weights are for raw ones.
   void update(const Phase& phase, const NoisyStep& step,
               model::LoraAdapter& adapter) const override {

@@ -63,6 +63,11 @@ class LoraPart final : public TrainablePart {
     return sizes;
   }
 
+  ChangedValues changed_values(const Phase& phase, const model::LoraAdapter& adapter,
+                               std::size_t head) const override {
+    return {{0, head + (phase.trains_head ? adapter.head().size() : 0)}};
+  }
+
   void update(const Phase& phase, const NoisyStep& step,
               model::LoraAdapter& adapter) const override {
     std::vector<float> moved = phase.values(adapter);

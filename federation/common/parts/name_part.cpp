@@ -35,6 +35,13 @@ class NamePart final : public TrainablePart {
     return {adapter.config().head().scratch_values};
   }
 
+  ChangedValues changed_values(const Phase&, const model::LoraAdapter& adapter,
+                               std::size_t head) const override {
+    const model::HeadShape& shape = adapter.config().head();
+    const std::size_t names = head + adapter.head().size();
+    return {{names + shape.name_values, shape.scratch_values}, {names, adapter.names().size()}};
+  }
+
   void update(const Phase&, const NoisyStep& step, model::LoraAdapter& adapter) const override {
     step.add_to(adapter.names().values().last(step.gradient.size()));
   }

@@ -129,6 +129,23 @@ class OutputPart final : public TrainablePart {
     return {layout.row_gradients() + phase.companion_values};
   }
 
+  ChangedValues changed_values(const Phase& phase, const model::LoraAdapter& adapter,
+                               std::size_t head) const override {
+    const OutputLayout layout = adapter.config().output();
+    const std::span<const float> values = adapter.output().values();
+    const std::size_t slots = head + adapter.head().size();
+    const auto place_of = [&](std::span<const float> part) {
+      return ValueRange{slots + static_cast<std::size_t>(part.data() - values.data()), part.size()};
+    };
+    const std::size_t whitening = place_of(layout.whitening_in(values)).first;
+    if (!phase.fills_table) return {{head, whitening - head}};
+    const bool counts = OutputPhase{phase.kind} == OutputPhase::token_counts;
+    const ValueRange table =
+        place_of(counts ? layout.counts_in(values) : layout.moments_in(values));
+    const std::size_t first = counts ? slots : whitening;
+    return {table, {first, table.end() - first}};
+  }
+
   void update(const Phase& phase, const NoisyStep& step,
               model::LoraAdapter& adapter) const override {
     const OutputLayout layout = adapter.config().output();

@@ -9,6 +9,7 @@
 #include "federation/common/federation_config.hpp"
 #include "federation/common/parts/phase.hpp"
 #include "federation/common/parts/stage.hpp"
+#include "federation/common/round_values.hpp"
 #include "task/config/annotated.hpp"
 
 namespace hippocrypt::federation {
@@ -20,6 +21,12 @@ struct Readout {
   /// A lower held-out loss means a better model. Clipping makes some parts overconfident, so that
   /// their loss rises while their answers improve.
   bool loss_ranks_models = true;
+};
+
+/// Holds the places in the flat form that a phase may change, with those of its companion.
+struct ChangedValues {
+  ValueRange by_steps = {};
+  ValueRange by_round = by_steps;  ///< It includes what finish_round() writes.
 };
 
 /// The configuration must outlive the part. A part overrides only what it has.
@@ -48,6 +55,11 @@ class TrainablePart {
 
   /// These are called for the phases that it leads.
   virtual std::vector<std::size_t> layers(const Phase&, const model::LoraAdapter&) const {
+    return {};
+  }
+  /// `head` is the place in the flat form at which LoRA's values end.
+  virtual ChangedValues changed_values(const Phase&, const model::LoraAdapter&,
+                                       std::size_t /*head*/) const {
     return {};
   }
   virtual void update(const Phase&, const NoisyStep&, model::LoraAdapter&) const {}

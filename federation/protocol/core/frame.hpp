@@ -19,7 +19,7 @@
 
 namespace hippocrypt::protocol {
 
-inline constexpr std::uint16_t protocol_version = 5;
+inline constexpr std::uint16_t protocol_version = 6;
 inline constexpr std::size_t frame_header_bytes = 20;
 
 /// Where the parts of a frame lie, in bytes from its start.
@@ -49,8 +49,8 @@ struct FrameView {
 /// Checks the header, the limits, the padding and that the frame is complete with nothing behind
 /// it. Errors: malformed, unsupported (another version, an unknown type), limit_exceeded.
 Result<FrameView> open_frame(ByteView frame);
-/// The same for a frame out of a file, which an earlier release may have written. Version 5 has
-/// only added messages to version 4.
+/// The same for a frame out of a file, which an earlier release may have written. The stored
+/// messages have not changed since version 4.
 Result<FrameView> open_stored_frame(ByteView frame);
 
 /// The first byte of an envelope: cereal::PortableBinaryOutputArchive's little-endian mark.

@@ -35,7 +35,8 @@ namespace hippocrypt::protocol {
   ROW(ledger_witness, 29, true)       \
   ROW(notice, 30, false)              \
   ROW(evaluation, 31, false)          \
-  ROW(run_origin, 32, false)
+  ROW(run_origin, 32, false)          \
+  ROW(round_change, 33, false)
 
 #define HIPPOCRYPT_ENUMERATOR(name, number, to_aggregator) name = (number),
 enum class MessageType : std::uint16_t { HIPPOCRYPT_MESSAGE_TYPES(HIPPOCRYPT_ENUMERATOR) };

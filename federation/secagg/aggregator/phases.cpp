@@ -171,7 +171,9 @@ Status SecAggCollector::restore_entry(const JournalEntry& entry) {
     case JournalKind::sum: {
       if (stage_ != Stage::updates) return out_of_order();
       HIPPOCRYPT_TRY(MaskedSum sum, decode_sum(*session_, entry.body));
-      if (sum.words().size() != sum_.words().size()) {
+      // A sum that was stored under protocol version 5 has all values.
+      if (sum.words().size() != sum_.words().size() &&
+          sum.words().size() != setup_->whole_values_in(entry.round)) {
         return Error{Errc::mismatch, "the journal's sum has " + std::to_string(sum.words().size()) +
                                          " values; the adapter has " +
                                          std::to_string(sum_.words().size())};

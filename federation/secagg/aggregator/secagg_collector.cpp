@@ -205,6 +205,7 @@ Result<Contributions> SecAggCollector::take() {
   for (const MemberIndex member : survivors_) {
     all.weights.push_back(session_->roster()[member].weight);
   }
+  if (mean_.size() < setup_->whole_values_in(all.round)) setup_->sent.widen(all.round, mean_);
   all.updates.push_back(std::move(mean_));
   return all;
 }

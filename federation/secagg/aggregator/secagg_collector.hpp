@@ -9,6 +9,7 @@
 // hospitals resend the same bytes.
 
 #include "federation/aggregator/collector.hpp"
+#include "federation/common/round_values.hpp"
 #include "federation/secagg/aggregator/attempt_journal.hpp"
 
 namespace hippocrypt::federation::secagg {
@@ -18,13 +19,17 @@ struct CollectorSetup {
   Params params;
   std::shared_ptr<const Roster> roster;
   std::string run;              ///< its name: part of every key
-  std::size_t value_count = 0;  ///< of an update
+  std::size_t value_count = 0;  ///< of a whole update
   std::size_t threads = 1;      ///< for unmasking
   /// Returns how many more values the updates of a round have; it may be empty.
   std::function<std::size_t(std::uint32_t round)> further_values = {};
+  RoundValues sent = {};
 
-  std::size_t values_in(std::uint32_t round) const {
+  std::size_t whole_values_in(std::uint32_t round) const {
     return value_count + (further_values ? further_values(round) : 0);
+  }
+  std::size_t values_in(std::uint32_t round) const {
+    return whole_values_in(round) - sent.left_out_of_update(round);
   }
 };
 

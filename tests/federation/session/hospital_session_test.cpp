@@ -82,7 +82,7 @@ class HospitalSessionTest : public ::testing::Test {
       if (const auto* send = std::get_if<SendFrame>(&action)) sent_.push_back(send->frame);
       if (const auto* train = std::get_if<TrainRound>(&action)) {
         ++trainings_;
-        if (trains_) act(i, sessions_[i]->on_trained(trained(train->start.round, i)));
+        if (trains_) act(i, sessions_[i]->on_trained(trained(train->start->round, i)));
       }
       if (const auto* tell = std::get_if<TellHospital>(&action)) told_.push_back(tell->notice.text);
     }
