@@ -33,7 +33,7 @@ std::vector<StartFrame> StartSender::frames_for(const StartRound& start) {
   }
   last_ = {start.round, start.attempt, start.values};
   std::vector<StartFrame> frames;
-  if (!to_change.empty()) frames.push_back({std::move(to_change), encode(change.value())});
+  if (change && !to_change.empty()) frames.push_back({std::move(to_change), encode(*change)});
   if (!to_whole.empty()) frames.push_back({std::move(to_whole), encode(last_)});
   return frames;
 }

@@ -55,8 +55,9 @@ Result<std::unique_ptr<DurableRounds>> DurableRounds::open(LocalSite& site,
   return rounds;
 }
 
-/// The trainer goes on from `state`.
+/// The trainer goes on from `state`, if there is one.
 Status DurableRounds::take(std::optional<RoundState> state) {
+  if (!state) return {};
   Checkpoint& training = state->training;
   const RoundValues& sent = site_.trainer().round_values();
   const std::size_t size = training.values.size();
@@ -143,7 +144,7 @@ Result<Update> DurableRounds::train(const RoundStart& start, const std::atomic<b
   const bool no_budget = !trained && trained.error().code == Errc::budget_exhausted;
   if (!trained) {
     HIPPOCRYPT_TRY(auto last, load_round_state(state_file()));
-    if (last) HIPPOCRYPT_TRY_VOID(take(std::move(last)));
+    HIPPOCRYPT_TRY_VOID(take(std::move(last)));
     if (!no_budget) return std::move(trained).error();
   }
   RoundState next = state_;
