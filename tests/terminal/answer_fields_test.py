@@ -70,7 +70,7 @@ class AnswerFields(ProgramTest):
             self.assertIn(self.succeed("generate", "--run=study", "--prompt=knife", *flags).strip(), valid)
         self.assertIn(self.chat_answer("knife"), valid)
         self.assertIn('("eye" | "knee")?', (self.folder / "runs/study/adapter/answer.gbnf").read_text())
-        self.succeed("merge", "--run=study", "-o", "merged.gguf")
+        self.succeed("merge", "--adapter=runs/study/adapter", "-o", "merged.gguf")
         self.assertEqual((self.folder / "merged.gguf.answer.gbnf").read_text(),
                          (self.folder / "runs/study/adapter/answer.gbnf").read_text())
         self.assertFalse((self.folder / "merged.gguf.Modelfile").exists())

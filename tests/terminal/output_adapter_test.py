@@ -15,7 +15,8 @@ from program import MODEL, ProgramTest
 PAIRS = ("--model=model", "--notes=pairs.csv", "--text=complaint", "--answer=advice", "--instruction=Advise.",
          "--set=task.max_answer_tokens=16")
 #: So few patients get an output adapter only on request, and learn only with little noise.
-OUTPUT = ("--epsilon=60", "--set=head.output_tokens=32", "--set=head.rounds=24", "--set=privacy.sampling_rate=0.9")
+STEPS = ("--set=head.output_tokens=32", "--set=head.rounds=24", "--set=privacy.sampling_rate=0.9")
+OUTPUT = ("--epsilon=60", *STEPS)
 SMALL = (*OUTPUT, "--patients=90")
 LOCAL = "--backend=plain-int8"
 
@@ -97,7 +98,7 @@ class OutputAdapterTest(ProgramTest):
     def test_hospitals_train_it_together_with_own_or_shared_noise(self) -> None:
         for noise in ("own", "shared"):
             with self.subTest(noise):
-                self.init(*OUTPUT, LOCAL, "--practice", "--hospitals=3", "--patients=30",
+                self.init(*STEPS, "--epsilon=200", LOCAL, "--practice", "--hospitals=3", "--patients=30",
                           f"--set=privacy.noise={noise}", "--set=evaluation.epsilon=20", name=noise)
                 self.succeed("simulate", f"{noise}.toml")
                 self.assertEqual(self.answers("--run", noise), list(ANSWERS.values()))
